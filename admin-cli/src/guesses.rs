@@ -1,6 +1,7 @@
 //! Names the right command after a wrong command line whose meaning is clear, or else the nearest ones. In doubt, it
 //! names none.
 
+use crate::help_groups::REPEATED;
 use clap::{
     Command,
     error::{ContextKind, ContextValue},
@@ -137,6 +138,9 @@ const SYNONYMS: [&[&str]; 5] = [
     &["delete", "remove", "revoke", "cancel", "rm"],
 ];
 
+/// These may be suggested, but are never replaced: to open a TLD or to schedule a backup is not to create one.
+const SPECIFIC_VERBS: [&str; 3] = ["open", "schedule", "cancel"];
+
 /// After a noun that has a `history`, these mean that. Elsewhere they mean the audit log.
 const HISTORY_WORDS: [&str; 5] = ["log", "logs", "audit", "events", "changes"];
 
@@ -201,7 +205,8 @@ pub fn keep_only_typos(error: &mut clap::Error) {
     let Some(ContextValue::Strings(mut similar)) = error.remove(ContextKind::SuggestedSubcommand) else {
         return;
     };
-    similar.retain(|name| strsim::damerau_levenshtein(name, &typed) <= 1);
+    // A letter in front makes another word: `lock` is no typo of `clock`.
+    similar.retain(|name| strsim::damerau_levenshtein(name, &typed) <= 1 && !name.ends_with(&typed));
     if !similar.is_empty() {
         error.insert(ContextKind::SuggestedSubcommand, ContextValue::Strings(similar));
     }
@@ -226,21 +231,34 @@ fn without_options<'w>(program: &Command, words: &'w [String]) -> Vec<&'w str> {
     kept
 }
 
+fn is_common_verb(word: &str) -> bool {
+    SYNONYMS.iter().any(|verbs| verbs.contains(&word))
+}
+
 fn synonyms(word: &str) -> impl Iterator<Item = &'static str> {
-    SYNONYMS.iter().filter(move |verbs| verbs.contains(&word)).flat_map(|verbs| verbs.iter().copied())
+    let is_replaceable = !SPECIFIC_VERBS.contains(&word);
+    let groups = SYNONYMS.iter().filter(move |verbs| is_replaceable && verbs.contains(&word));
+    groups.flat_map(|verbs| verbs.iter().copied())
 }
 
 /// The commands of the whole tree that fit best. Each of the `required` words must be in a command's names or description.
 /// So must the `optional` one, unless it is in none and therefore an argument.
 fn nearest(program: &Command, required: &[&str], optional: Option<&str>) -> Option<String> {
-    let commands = leaves(program);
+    let mut commands = leaves(program);
+    // A longer command acts on another object: `zone remove` doesn't mean `zone provider remove`.
+    if let [_, .., verb] = required
+        && is_common_verb(verb)
+    {
+        commands.retain(|(path, _)| path.split_whitespace().count() <= required.len());
+    }
+
     let fits_any = |word: &&str| commands.iter().any(|(path, about)| score(word, path, about) > 0);
     let optional =
         optional.filter(|word| word.bytes().all(|byte| byte.is_ascii_lowercase())).filter(fits_any);
     let words: Vec<&str> = required.iter().flat_map(|word| word.split('-')).chain(optional).collect();
 
     // A verb alone, such as `list`, would match half of all commands.
-    if words.iter().all(|word| synonyms(word).next().is_some()) {
+    if words.iter().all(|word| is_common_verb(word)) {
         return None;
     }
     let total = |(path, about): &(String, String)| -> Option<(u32, Reverse<usize>)> {
@@ -268,7 +286,8 @@ fn leaves(program: &Command) -> Vec<(String, String)> {
     let mut found = Vec::new();
     let mut open = vec![(String::new(), program)];
     while let Some((path, command)) = open.pop() {
-        let visible = command.get_subcommands().filter(|it| !it.is_hide_set());
+        let is_repeated = |it: &Command| path.is_empty() && REPEATED.contains(&it.get_name());
+        let visible = command.get_subcommands().filter(|it| !it.is_hide_set() && !is_repeated(it));
         open.extend(visible.map(|it| (format!("{path} {}", it.get_name()), it)));
         if !command.has_subcommands() {
             found.push((path, command.get_about().map(ToString::to_string).unwrap_or_default()));
@@ -282,12 +301,11 @@ fn leaves(program: &Command) -> Vec<(String, String)> {
 fn score(word: &str, path: &str, about: &str) -> u32 {
     let has = |text: &str, wanted: &str| {
         let mut all = text.split(|c: char| !c.is_ascii_alphabetic()).map(str::to_ascii_lowercase);
-        // `unlock` resembles `lock`, but means the opposite.
-        let is_opposite =
-            |own: &str| wanted.strip_prefix("un") == Some(own) || own.strip_prefix("un") == Some(wanted);
-        all.any(|own| !is_opposite(&own) && strsim::jaro_winkler(&own, wanted) >= SIMILARITY_MIN)
+        // A prefix makes another word: `unlock` and `block` are no forms of `lock`.
+        let begins_alike = |own: &str| own.chars().next() == wanted.chars().next();
+        all.any(|own| begins_alike(&own) && strsim::jaro_winkler(&own, wanted) >= SIMILARITY_MIN)
     };
-    if synonyms(word).next().is_some() {
+    if is_common_verb(word) {
         return u32::from(has(path, word)) + u32::from(synonyms(word).any(|verb| has(path, verb)));
     }
 

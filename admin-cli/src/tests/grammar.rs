@@ -107,6 +107,11 @@ fn a_guess_names_the_right_command() {
         ("promote n2", Some("cluster transfer-leader")),
         ("whois a.example", Some("domain show")),
         ("regsitrar list", Some("are:\n  namingo-admin registrar list")),
+        ("cluster remove n2", Some("namingo-admin cluster remove-node")),
+        ("tld open example", None),
+        ("backup schedule", None),
+        ("zone delete example", None),
+        ("reservation remove", None),
         ("cluster xyzzy", None),
         ("promotion xyzzy", None),
         ("cluster invoice", None),
@@ -124,6 +129,20 @@ fn a_guess_names_the_right_command() {
 }
 
 #[test]
+fn a_guess_names_no_hidden_command_and_none_that_only_sounds_alike() {
+    let program = command_line();
+    for (guess, right, wrong) in [
+        ("invoices", "billing invoices", "namingo-admin invoice"),
+        ("accounts", "billing accounts", "namingo-admin account"),
+        ("cluster restart", "cluster drain", "cluster recover"),
+    ] {
+        let words: Vec<String> = guess.split(' ').map(str::to_owned).collect();
+        let hint = guesses::hint(&program, &words).unwrap();
+        assert!(hint.contains(right) && !hint.contains(wrong), "{guess}: {hint}");
+    }
+}
+
+#[test]
 fn the_parser_names_a_similar_command_only_for_a_typo() {
     let message = |word: &str| {
         let mut error = command_line().try_get_matches_from(["namingo-admin", word]).unwrap_err();
@@ -131,7 +150,7 @@ fn the_parser_names_a_similar_command_only_for_a_typo() {
         error.render().to_string()
     };
     assert!(message("domian").contains("'domain'"), "{}", message("domian"));
-    for word in ["node", "health", "deposit"] {
+    for word in ["node", "health", "deposit", "lock"] {
         assert!(!message(word).contains("similar"), "{}", message(word));
     }
 }
