@@ -48,7 +48,7 @@ const STAFF_MENU: &[Entry] = &[
             tab("applications", "how-to/launch.md"),
             tab("exemptions", "how-to/domains.md#exempt-a-domain-from-expiry"),
             tab("bulk-actions", "how-to/control-panel.md#change-a-portfolio-or-undo"),
-            tab("activity", "how-to/registrar-panel.md#see-your-activity"),
+            tab("activity", "how-to/control-panel.md#see-the-activity"),
         ],
     },
     Entry {
