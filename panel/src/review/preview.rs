@@ -1,4 +1,4 @@
-//! Every change is previewed on the newest state and shown to the user. Only after confirmation is it executed,
+//! Previews a change on the newest state and shows it to the user. Only after confirmation is it executed,
 //! exactly once.
 //!
 //! The preview page contains the whole command, sealed. So any node can execute exactly what the user read, and
