@@ -103,7 +103,7 @@ const REGISTRAR: Guides = &[
     ("/domains/new", "how-to/registrar-panel.md#register-a-domain"),
     ("/domains/*/approve", "how-to/registrar-panel.md#answer-a-transfer"),
     ("/domains/*/reject", "how-to/registrar-panel.md#answer-a-transfer"),
-    ("/domains/*/cancel", "how-to/registrar-panel.md#transfer-a-domain"),
+    ("/domains/*/cancel", "how-to/registrar-panel.md#answer-a-transfer"),
     ("/domains/*/registry-lock", "how-to/registrar-panel.md#request-a-registry-lock"),
     ("/domains/*/history", "how-to/registrar-panel.md#see-who-changed-what"),
     ("/domains/*", "how-to/registrar-panel.md#change-a-domain"),
