@@ -25,11 +25,11 @@ const ADD_NODE: &str =
 const LIST_NODES: &str = "The nodes are in `namingo-admin cluster status`.";
 const FAIL_OVER: &str = "To move the leadership: `namingo-admin cluster transfer-leader`. To test a failover, see \
                          `namingo-admin drill --help`.";
+const RUN_NODE: &str = "A node is the program `namingo-node run`, or the service `namingo`. Before you stop one, see \
+                        `namingo-admin cluster drain --help`.";
 /// If more commands fit equally well, none is named.
 const NEAREST_MAX: usize = 4;
-/// What a noun scores that is in a command's names. Any other fit scores less.
-const NAME_SCORE: u32 = 4;
-/// From this Jaro-Winkler similarity on, a word counts as a misspelling or another form of another.
+/// The Jaro-Winkler similarity that a misspelling needs. It keeps short words apart, such as `node` and `note`.
 const SIMILARITY_MIN: f64 = 0.9;
 
 /// Words that mean something else here, each with what was probably meant.
@@ -60,6 +60,10 @@ const OTHER_MEANINGS: &[(&[&str], &str)] = &[
         "To restore a deleted domain: `namingo-admin domain restore NAME --reason TEXT`",
     ),
     (&["registrar", "unsuspend"], "To end a suspension, see `namingo-admin registrar resume --help`."),
+    (
+        &["registrar", "disable"],
+        "To end a registrar's access for a while, see `namingo-admin registrar suspend --help`.",
+    ),
     (&["user", "unsuspend"], RESUME_USER),
     (&["reserved", "add"], RESERVE),
     (&["domain", "reserve"], RESERVE),
@@ -98,6 +102,10 @@ const OTHER_MEANINGS: &[(&[&str], &str)] = &[
     (&["voter", "add"], ADD_NODE),
     (&["replica", "list"], LIST_NODES),
     (&["cluster", "failover"], FAIL_OVER),
+    (&["cluster", "start"], RUN_NODE),
+    (&["cluster", "restart"], RUN_NODE),
+    (&["node", "start"], RUN_NODE),
+    (&["node", "restart"], RUN_NODE),
     (&["user", "disable"], SUSPEND_USER),
     (&["user", "lock"], SUSPEND_USER),
     (&["user", "enable"], RESUME_USER),
@@ -114,12 +122,13 @@ const OTHER_MEANINGS: &[(&[&str], &str)] = &[
 ];
 
 /// The same for the first word. Further on, these are commands or values.
-const FIRST_WORDS: [(&str, &str); 9] = [
+const FIRST_WORDS: [(&str, &str); 10] = [
     (
         "version",
         "The option `--version` shows that of this program. Those of the nodes are in `namingo-admin cluster status`.",
     ),
     ("nodes", LIST_NODES),
+    ("policy", EDIT_POLICY),
     ("failover", FAIL_OVER),
     ("switchover", FAIL_OVER),
     ("promote", FAIL_OVER),
@@ -145,9 +154,11 @@ const SPECIFIC_VERBS: [&str; 3] = ["open", "schedule", "cancel"];
 const HISTORY_WORDS: [&str; 5] = ["log", "logs", "audit", "events", "changes"];
 
 /// Words of other programs, each with the words that this one has for it.
-const OTHER_WORDS: [(&[&str], &[&str]); 9] = [
+const OTHER_WORDS: [(&[&str], &[&str]); 11] = [
     (&["nameserver", "ns", "glue"], &["host"]),
-    (&["node", "leader"], &["cluster", "doctor"]),
+    (&["node", "leader"], &["cluster"]),
+    (&["registrant"], &["contact"]),
+    (&["passwd"], &["password"]),
     (&["log", "event"], &["journal"]),
     (&["lookup"], &["domain"]),
     (&["abuse", "complaint"], &["case"]),
@@ -191,10 +202,14 @@ pub fn hint(program: &Command, words: &[String]) -> Option<String> {
         {
             return Some(format!("The command for this is `{} {verb}`.", path.join(" ")));
         }
-        // After an unknown noun, the next word is probably its verb.
-        let verb = if path.is_empty() { words.get(1).copied() } else { None };
         path.push(word);
-        return nearest(program, &path, verb);
+        // After an unknown noun, the next word is probably its verb, unless it looks like a name or a number.
+        if let ([_], Some(next)) = (path.as_slice(), words.get(1))
+            && next.bytes().all(|byte| byte.is_ascii_lowercase())
+        {
+            path.push(next);
+        }
+        return nearest(program, &path);
     }
     None
 }
@@ -205,8 +220,9 @@ pub fn keep_only_typos(error: &mut clap::Error) {
     let Some(ContextValue::Strings(mut similar)) = error.remove(ContextKind::SuggestedSubcommand) else {
         return;
     };
-    // A letter in front makes another word: `lock` is no typo of `clock`.
-    similar.retain(|name| strsim::damerau_levenshtein(name, &typed) <= 1 && !name.ends_with(&typed));
+    // A letter in front makes another word: `lock` is no typo of `clock`, nor `block` of `lock`.
+    let is_other_word = |name: &str| name.ends_with(&typed) || typed.ends_with(name);
+    similar.retain(|name| strsim::damerau_levenshtein(name, &typed) <= 1 && !is_other_word(name));
     if !similar.is_empty() {
         error.insert(ContextKind::SuggestedSubcommand, ContextValue::Strings(similar));
     }
@@ -241,37 +257,31 @@ fn synonyms(word: &str) -> impl Iterator<Item = &'static str> {
     groups.flat_map(|verbs| verbs.iter().copied())
 }
 
-/// The commands of the whole tree that fit best. Each of the `required` words must be in a command's names or description.
-/// So must the `optional` one, unless it is in none and therefore an argument.
-fn nearest(program: &Command, required: &[&str], optional: Option<&str>) -> Option<String> {
-    let mut commands = leaves(program);
-    // A longer command acts on another object: `zone remove` doesn't mean `zone provider remove`.
-    if let [_, .., verb] = required
-        && is_common_verb(verb)
-    {
-        commands.retain(|(path, _)| path.split_whitespace().count() <= required.len());
-    }
-
-    let fits_any = |word: &&str| commands.iter().any(|(path, about)| score(word, path, about) > 0);
-    let optional =
-        optional.filter(|word| word.bytes().all(|byte| byte.is_ascii_lowercase())).filter(fits_any);
-    let words: Vec<&str> = required.iter().flat_map(|word| word.split('-')).chain(optional).collect();
-
+/// The commands of the whole tree that have each typed word among their names. Descriptions don't count, because they
+/// mention many things that their command doesn't do.
+fn nearest(program: &Command, typed: &[&str]) -> Option<String> {
+    let words: Vec<&str> = typed.iter().flat_map(|word| word.split('-')).collect();
     // A verb alone, such as `list`, would match half of all commands.
     if words.iter().all(|word| is_common_verb(word)) {
         return None;
     }
-    let total = |(path, about): &(String, String)| -> Option<(u32, Reverse<usize>)> {
-        let scores = Vec::from_iter(words.iter().map(|word| score(word, path, about)));
-        // A description alone mentions many things that its command doesn't do.
-        let is_named = scores.iter().any(|score| *score >= NAME_SCORE);
+
+    // Such a verb acts on the noun next to it: `zone remove` doesn't mean `zone provider remove`.
+    let depth = if words.iter().any(|word| is_common_verb(word)) { typed.len() } else { usize::MAX };
+    let total = |(path, _): &(String, String)| -> Option<(u32, Reverse<usize>)> {
+        let last_words = path.split_whitespace().rev().take(depth);
+        let names = Vec::from_iter(last_words.flat_map(|word| word.split('-')));
+        let scores = Vec::from_iter(words.iter().map(|word| score(word, &names)));
         // `registrar list` fits better than `registrar api-token list`.
-        let names = path.split([' ', '-']).count();
-        (is_named && !scores.contains(&0)).then(|| (scores.iter().sum(), Reverse(names)))
+        let length = path.split([' ', '-']).count();
+        (!scores.contains(&0)).then(|| (scores.iter().sum(), Reverse(length)))
     };
+    let commands = leaves(program);
     let best = commands.iter().filter_map(total).max()?;
-    let nearest = Vec::from_iter(commands.iter().filter(|command| total(command) == Some(best)));
-    if nearest.len() > NEAREST_MAX {
+    let mut nearest = Vec::from_iter(commands.iter().filter(|command| total(command) == Some(best)));
+    // These compete but aren't named. Otherwise `list accounts` would mean `disclosure account list`.
+    nearest.retain(|(path, _)| !path.split_whitespace().next().is_some_and(|it| REPEATED.contains(&it)));
+    if nearest.is_empty() || nearest.len() > NEAREST_MAX {
         return None;
     }
 
@@ -286,8 +296,7 @@ fn leaves(program: &Command) -> Vec<(String, String)> {
     let mut found = Vec::new();
     let mut open = vec![(String::new(), program)];
     while let Some((path, command)) = open.pop() {
-        let is_repeated = |it: &Command| path.is_empty() && REPEATED.contains(&it.get_name());
-        let visible = command.get_subcommands().filter(|it| !it.is_hide_set() && !is_repeated(it));
+        let visible = command.get_subcommands().filter(|it| !it.is_hide_set());
         open.extend(visible.map(|it| (format!("{path} {}", it.get_name()), it)));
         if !command.has_subcommands() {
             found.push((path, command.get_about().map(ToString::to_string).unwrap_or_default()));
@@ -297,19 +306,22 @@ fn leaves(program: &Command) -> Vec<(String, String)> {
     found
 }
 
-/// How well a word fits a command. Its names count more than its description, and a noun more than a common verb.
-fn score(word: &str, path: &str, about: &str) -> u32 {
-    let has = |text: &str, wanted: &str| {
-        let mut all = text.split(|c: char| !c.is_ascii_alphabetic()).map(str::to_ascii_lowercase);
-        // A prefix makes another word: `unlock` and `block` are no forms of `lock`.
-        let begins_alike = |own: &str| own.chars().next() == wanted.chars().next();
-        all.any(|own| begins_alike(&own) && strsim::jaro_winkler(&own, wanted) >= SIMILARITY_MIN)
-    };
+/// How well a word fits the names of a command: 0 if not at all, and more for a verb itself than for its synonym.
+fn score(word: &str, names: &[&str]) -> u32 {
     if is_common_verb(word) {
-        return u32::from(has(path, word)) + u32::from(synonyms(word).any(|verb| has(path, verb)));
+        return u32::from(names.contains(&word))
+            + u32::from(synonyms(word).any(|verb| names.contains(&verb)));
     }
 
-    let others = OTHER_WORDS.iter().filter(|(theirs, _)| theirs.iter().any(|theirs| has(theirs, word)));
-    let is_named = has(path, word) || others.flat_map(|(_, ours)| *ours).any(|ours| has(path, ours));
-    if is_named { NAME_SCORE } else { u32::from(has(about, word)) }
+    let is_named = names.iter().any(|name| is_spelling_of(name, word));
+    let others = OTHER_WORDS.iter().filter(|(theirs, _)| theirs.iter().any(|it| is_spelling_of(it, word)));
+    let has_our_word = others.flat_map(|(_, ours)| *ours).any(|ours| names.contains(ours));
+    u32::from(is_named || has_our_word)
+}
+
+/// Whether `word` is `name`, its plural, or has one typo. A letter in front makes another word: `block` is not `lock`.
+fn is_spelling_of(name: &str, word: &str) -> bool {
+    name.chars().next() == word.chars().next()
+        && strsim::damerau_levenshtein(name, word) <= 1
+        && strsim::jaro_winkler(name, word) >= SIMILARITY_MIN
 }

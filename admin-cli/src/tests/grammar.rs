@@ -108,6 +108,18 @@ fn a_guess_names_the_right_command() {
         ("whois a.example", Some("domain show")),
         ("regsitrar list", Some("are:\n  namingo-admin registrar list")),
         ("cluster remove n2", Some("namingo-admin cluster remove-node")),
+        ("cluster start", Some("namingo-node run")),
+        ("acount list", None),
+        ("registrant list", Some("namingo-admin contact list")),
+        ("provider list", Some("namingo-admin zone provider list")),
+        ("start node", None),
+        ("registrar login alpha", None),
+        ("registrar block alpha", None),
+        ("domain expire a.example", None),
+        ("payment purge", None),
+        ("dns delete", None),
+        ("login", None),
+        ("setup", None),
         ("tld open example", None),
         ("backup schedule", None),
         ("zone delete example", None),
@@ -150,7 +162,7 @@ fn the_parser_names_a_similar_command_only_for_a_typo() {
         error.render().to_string()
     };
     assert!(message("domian").contains("'domain'"), "{}", message("domian"));
-    for word in ["node", "health", "deposit", "lock"] {
+    for word in ["node", "health", "deposit", "lock", "email"] {
         assert!(!message(word).contains("similar"), "{}", message(word));
     }
 }
