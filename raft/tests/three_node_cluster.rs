@@ -89,31 +89,34 @@ async fn a_dead_leader_is_replaced_and_nothing_acknowledged_is_lost() {
 async fn power_lost_everywhere_loses_nothing_acknowledged() {
     let mut harness = Harness::new(&VOTERS).await;
     harness.seed().await;
-    let leader = harness.leader().await;
-    for n in 0..300 {
-        assert!(matches!(
-            harness.submit(&leader, Harness::reserve(&format!("n{n}"))).await,
-            Ok(Outcome::Done(_))
-        ));
-        // The leader will come back with a state of its own term, which lacks the last names.
-        if n == 150 {
-            harness.wait_until_flushed(leader.id()).await;
-        }
-    }
-    for i in 0..3 {
-        harness.crash(i).await;
-    }
-    for i in 0..3 {
-        harness.start(i).await;
-    }
 
-    // Its followers read first: they still ask it for the index, and all votes are still for it.
-    let mut nodes = harness.nodes();
-    nodes.sort_by_key(|node| node.id() == leader.id());
-    for node in nodes {
-        let view = node.view(Freshness::Linearizable).await.unwrap();
-        for n in 0..300 {
-            assert_eq!(das(&view, &format!("n{n}.example")).unwrap(), DasStatus::Reserved, "n{n}");
+    // Whether the old leader could give an outdated read index depends on timing, so one round isn't enough.
+    for round in 0..4 {
+        let leader = harness.leader().await;
+        for n in 0..50 {
+            let done = harness.submit(&leader, Harness::reserve(&format!("r{round}n{n}"))).await;
+            assert!(matches!(done, Ok(Outcome::Done(_))), "{done:?}");
+            // The leader will come back with a state of its own term, which lacks the last names.
+            if n == 25 {
+                harness.wait_until_flushed(leader.id()).await;
+            }
+        }
+        for i in 0..3 {
+            harness.crash(i).await;
+        }
+        for i in 0..3 {
+            harness.start(i).await;
+        }
+
+        // Its followers read first: they still ask it for the index, and all votes are still for it.
+        let mut nodes = harness.nodes();
+        nodes.sort_by_key(|node| node.id() == leader.id());
+        for node in nodes {
+            let view = node.view(Freshness::Linearizable).await.unwrap();
+            for n in 0..50 {
+                let name = format!("r{round}n{n}.example");
+                assert_eq!(das(&view, &name).unwrap(), DasStatus::Reserved, "{name}");
+            }
         }
     }
 }
