@@ -66,7 +66,9 @@ fn a_flapping_leader_does_not_keep_winning_with_its_longer_log() {
         let flapping = Flapping { from_ms: 5_000, down_ms: 900, up_ms: 4_000 };
         let mut events = flapping.events(leader, Fault::Cut, &[(leader, slow), (leader, quick)]);
         events.push((0, Event::Fault(slow, Fault::SlowSyncs { ms: 1_000 })));
-        play(world, &busy(&[slow, quick], 40_000, events)).await;
+        let findings = play(world, &busy(&[slow, quick], 40_000, events)).await;
+        // It may win the first election, but not the second.
+        assert!(findings.leaders <= 2, "{findings}");
     });
 }
 

@@ -150,7 +150,9 @@ fn a_leader_whose_entries_trickle_is_replaced() {
 fn a_leader_that_gets_no_answers_is_replaced() {
     simulate(12, async |world: &Arc<World>, leader, followers| {
         let cut = Fault::Cut(followers.map(|from| (from, leader)).into());
-        play(world, &healthy(&followers, vec![(0, Event::Fault(leader, cut))])).await;
+        let findings = play(world, &healthy(&followers, vec![(0, Event::Fault(leader, cut))])).await;
+        // Another rule would replace it too, but only after 9 simulated seconds.
+        assert!(findings.longest_pause_ms < 7_000, "{findings}");
     });
 }
 
