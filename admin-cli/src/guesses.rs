@@ -267,7 +267,8 @@ fn nearest(program: &Command, typed: &[&str]) -> Option<String> {
     }
 
     // Such a verb acts on the noun next to it: `zone remove` doesn't mean `zone provider remove`.
-    let depth = if words.iter().any(|word| is_common_verb(word)) { typed.len() } else { usize::MAX };
+    let has_common_verb = words.iter().any(|word| is_common_verb(word));
+    let depth = if has_common_verb { typed.len() } else { usize::MAX };
     let total = |(path, _): &(String, String)| -> Option<(u32, Reverse<usize>)> {
         let last_words = path.split_whitespace().rev().take(depth);
         let names = Vec::from_iter(last_words.flat_map(|word| word.split('-')));
@@ -276,12 +277,17 @@ fn nearest(program: &Command, typed: &[&str]) -> Option<String> {
         let length = path.split([' ', '-']).count();
         (!scores.contains(&0)).then(|| (scores.iter().sum(), Reverse(length)))
     };
-    let commands = leaves(program);
+
+    let mut commands = leaves(program);
+    // A noun of the first level keeps its meaning: `account open` doesn't mean `disclosure account open`.
+    let is_typed = |noun: &Command| typed.iter().any(|word| is_spelling_of(noun.get_name(), word));
+    if has_common_verb && program.get_subcommands().any(is_typed) {
+        commands.retain(|(path, _)| path.split_whitespace().count() <= typed.len());
+    }
+
     let best = commands.iter().filter_map(total).max()?;
-    let mut nearest = Vec::from_iter(commands.iter().filter(|command| total(command) == Some(best)));
-    // These compete but aren't named. Otherwise `list accounts` would mean `disclosure account list`.
-    nearest.retain(|(path, _)| !path.split_whitespace().next().is_some_and(|it| REPEATED.contains(&it)));
-    if nearest.is_empty() || nearest.len() > NEAREST_MAX {
+    let nearest = Vec::from_iter(commands.iter().filter(|command| total(command) == Some(best)));
+    if nearest.len() > NEAREST_MAX {
         return None;
     }
 
@@ -296,7 +302,8 @@ fn leaves(program: &Command) -> Vec<(String, String)> {
     let mut found = Vec::new();
     let mut open = vec![(String::new(), program)];
     while let Some((path, command)) = open.pop() {
-        let visible = command.get_subcommands().filter(|it| !it.is_hide_set());
+        let is_repeated = |it: &Command| path.is_empty() && REPEATED.contains(&it.get_name());
+        let visible = command.get_subcommands().filter(|it| !it.is_hide_set() && !is_repeated(it));
         open.extend(visible.map(|it| (format!("{path} {}", it.get_name()), it)));
         if !command.has_subcommands() {
             found.push((path, command.get_about().map(ToString::to_string).unwrap_or_default()));

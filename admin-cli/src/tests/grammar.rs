@@ -110,6 +110,8 @@ fn a_guess_names_the_right_command() {
         ("cluster remove n2", Some("namingo-admin cluster remove-node")),
         ("cluster start", Some("namingo-node run")),
         ("acount list", None),
+        ("account open", None),
+        ("create account", None),
         ("registrant list", Some("namingo-admin contact list")),
         ("provider list", Some("namingo-admin zone provider list")),
         ("start node", None),
