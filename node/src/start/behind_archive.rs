@@ -1,5 +1,5 @@
 //! Makes a single voter wait if its own archive has writes that it lacks, and any voter if its cluster was
-//! [replaced](super::replaced). Serving would sell names a second time.
+//! [replaced]. Serving would sell names a second time.
 //!
 //! The wait comes before consensus, so nothing is appended, published or sent. The node's files are closed meanwhile,
 //! so that `cluster recover` can use them. A marker keeps the wait across restarts, even if the archive is out of reach.
