@@ -23,7 +23,7 @@ use std::{
 /// The feature level of the first release.
 pub const FIRST: u8 = 1;
 /// The newest feature level that this release can read and write.
-pub const NEWEST: u8 = 9;
+pub const NEWEST: u8 = 10;
 /// The feature level from which the state file stores rows in blocks.
 pub const BLOCKS_SINCE: u8 = 3;
 /// 0 → the cluster's feature level, which also decides the layout of the state file. 1 → the log index from which purges

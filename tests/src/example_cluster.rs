@@ -18,7 +18,7 @@ pub fn this_release() -> PathBuf {
 }
 
 /// The other release in mixed clusters. `.github/workflows/release.yml` reads this line.
-pub const LAST_RELEASE: &str = "0.8.0";
+pub const LAST_RELEASE: &str = "0.9.0";
 
 /// The directory with the real programs of an earlier release. Ask [`is_built`] first.
 pub fn earlier_release(version: &str) -> PathBuf {
