@@ -1,6 +1,6 @@
 //! The list of a node's jobs.
 
-use crate::{Job, JobSpec, JobStatus, status::JobRecord};
+use crate::{Job, JobSpec, JobStatus, job_runner::Gate, status::JobRecord};
 use parking_lot::Mutex;
 use std::{
     num::NonZeroU32,
@@ -14,11 +14,18 @@ use std::{
 pub struct JobRegistry {
     jobs: Arc<Mutex<Vec<Weak<JobRecord>>>>,
     speedup: Speedup,
+    gate: Gate,
 }
 
 impl JobRegistry {
     pub fn new(speedup: Speedup) -> JobRegistry {
-        JobRegistry { jobs: Arc::default(), speedup }
+        JobRegistry { jobs: Arc::default(), speedup, gate: Gate::default() }
+    }
+
+    /// Makes all jobs inactive while `is_open` is false, except those that are [`Job::ungated`].
+    #[must_use]
+    pub fn with_gate(self, is_open: impl Fn() -> bool + Send + Sync + 'static) -> JobRegistry {
+        JobRegistry { gate: Gate(Some(Arc::new(is_open))), ..self }
     }
 
     /// Adds a job. It is listed until it is dropped. `name` must be unique; it appears in metrics and alerts.
@@ -35,7 +42,7 @@ impl JobRegistry {
         let mut jobs = self.jobs.lock();
         jobs.retain(|job| job.strong_count() > 0);
         jobs.push(Arc::downgrade(&record));
-        Job::new(record, spec)
+        Job::new(record, spec, self.gate.clone())
     }
 
     /// Applies the [`Speedup`] of a job to a timeout inside it.

@@ -2,8 +2,15 @@
 
 use crate::status::JobRecord;
 use futures_util::FutureExt;
-use std::{any::Any, fmt::Display, panic::AssertUnwindSafe, pin::pin, sync::Arc, time::Duration};
-use tokio::time::{Instant, sleep_until, timeout_at};
+use std::{
+    any::Any,
+    fmt::{self, Display},
+    panic::AssertUnwindSafe,
+    pin::pin,
+    sync::Arc,
+    time::Duration,
+};
+use tokio::time::{Instant, sleep, sleep_until, timeout_at};
 
 /// How often a job that waits or runs checks whether it is still active.
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
@@ -34,11 +41,28 @@ impl JobSpec {
     };
 }
 
+/// A condition for all jobs of a registry.
+#[derive(Clone, Default)]
+pub(crate) struct Gate(pub(crate) Option<Arc<dyn Fn() -> bool + Send + Sync>>);
+
+impl Gate {
+    fn is_open(&self) -> bool {
+        self.0.as_ref().is_none_or(|is_open| is_open())
+    }
+}
+
+impl fmt::Debug for Gate {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("Gate")
+    }
+}
+
 /// A registered job. Its task calls [`Job::wait`] and [`Job::run`] in a loop.
 pub struct Job {
     record: Arc<JobRecord>,
     spec: JobSpec,
     condition: Box<dyn Fn() -> bool + Send + Sync>,
+    gate: Gate,
     pause: Duration,
     was_interrupted: bool,
 }
@@ -63,8 +87,8 @@ impl JobProgress {
 }
 
 impl Job {
-    pub(crate) fn new(record: Arc<JobRecord>, spec: JobSpec) -> Job {
-        Job { record, spec, condition: Box::new(|| true), pause: spec.every, was_interrupted: false }
+    pub(crate) fn new(record: Arc<JobRecord>, spec: JobSpec, gate: Gate) -> Job {
+        Job { record, spec, condition: Box::new(|| true), gate, pause: spec.every, was_interrupted: false }
     }
 
     /// Makes the job active only while `condition` holds, usually on the leader. Otherwise it neither starts a run nor
@@ -74,6 +98,12 @@ impl Job {
         self.condition = Box::new(condition);
         self.refresh();
         self
+    }
+
+    /// Lets the job run while the [gate](crate::JobRegistry::with_gate) of all jobs is closed.
+    #[must_use]
+    pub fn ungated(self) -> Job {
+        Job { gate: Gate::default(), ..self }
     }
 
     pub fn progress(&self) -> JobProgress {
@@ -111,6 +141,12 @@ impl Job {
     ///
     /// At the deadline `work` is dropped, wherever it waits. Threads and tasks that it started go on.
     pub async fn run<T, E: Display>(&mut self, work: impl Future<Output = Result<T, E>>) -> Option<T> {
+        // Some jobs begin with a run, and not with a wait.
+        while !self.gate.is_open() {
+            self.refresh();
+            sleep(POLL_INTERVAL).await;
+        }
+
         let started = Instant::now();
         let mut work = pin!(AssertUnwindSafe(work).catch_unwind());
         let (error, was_interrupted) = loop {
@@ -148,7 +184,7 @@ impl Job {
 
     /// Records whether the job is active, and returns it.
     fn refresh(&mut self) -> bool {
-        let is_active = (self.condition)();
+        let is_active = (self.condition)() && self.gate.is_open();
         let mut state = self.record.state.lock();
         if is_active {
             state.healthy_at.get_or_insert_with(Instant::now);
