@@ -64,5 +64,7 @@ impl Rule for FindingAccept {
 
 /// All accepted findings, by id.
 pub fn all(db: &impl Read) -> Result<BTreeMap<String, AcceptedFinding>, StorageError> {
-    db.range(&ACCEPTED_FINDING, ..).collect()
+    let mut all: BTreeMap<_, _> = db.range(&ACCEPTED_FINDING, ..).collect::<Result<_, _>>()?;
+    all.retain(|id, _| !id.starts_with(super::upgrade::PREFIX));
+    Ok(all)
 }

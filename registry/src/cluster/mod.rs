@@ -1,5 +1,5 @@
-//! Replicated state about the cluster itself: nodes, drills, accepted findings, the test clock, and the changes that a restore lost.
-//! `quorum` has no state. It is here because both consensus and the operations ask it.
+//! Replicated state about the cluster itself: nodes, drills, accepted findings, the next upgrade, the test clock, and the changes
+//! that a restore lost. `quorum` has no state. It is here because both consensus and the operations ask it.
 
 pub mod accepted_findings;
 pub mod drill_results;
@@ -7,3 +7,4 @@ pub mod lost_changes;
 pub mod node;
 pub mod quorum;
 pub mod test_clock;
+pub mod upgrade;

@@ -337,6 +337,8 @@ features! {
         "An invoice with reverse charge that is not in the tax currency waits for an exchange rate, which the sales list needs.";
     CountsLeaveNoRow = 9, "The commands that only count queries, usage and monthly figures add no row to the journal.";
     TldDeletionSaysToWait = 9, "If only its published zone keeps a TLD from being deleted, the refusal says to wait.";
+
+    SafeDefaults = 10, "A raise replaces the unsafe former defaults that staff don't keep, and ends their notes about it.";
 }
 
 impl Feature {

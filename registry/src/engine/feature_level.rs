@@ -1,8 +1,8 @@
 //! The feature level of the cluster. It decides which commands may enter the log.
 //!
 //! Nodes of two neighbouring releases run together. What a release adds has the next level, and waits until every node
-//! runs that release and the operator raises the level. So no node meets a log entry that it can't read. The level never
-//! falls. A release reads all earlier levels. A new cluster begins at the newest one.
+//! runs that release and the level is raised. So no node meets a log entry that it can't read. The level never falls. A
+//! release replays all earlier levels, but serves only from [`OLDEST_SERVED`] on. A new cluster begins at the newest one.
 //!
 //! A rule that behaves differently from a later level on asks for its [`Feature`].
 
@@ -16,7 +16,7 @@ use crate::{
         refusal::{Refusal, RuleError},
         request_envelope::Request,
         rule::{Rule, RuleContext},
-        tables::LEVEL,
+        tables::{LEVEL, REPOSITORY},
     },
     registry_lock::LockAction,
     reports::Figure,
@@ -27,6 +27,9 @@ use std::sync::OnceLock;
 use storage::{Read, StorageError, codec};
 
 pub use storage::codec::{FIRST, NEWEST, readable};
+
+/// The level of the last release. Data below it is replayed, and then raised to it. No server, job or page sees it before.
+pub const OLDEST_SERVED: u8 = 9;
 
 /// The level that a command needs, including the command that it wraps. Later fields add theirs with
 /// [`storage::Since`]. Sealed data and new variants of an enum inside a command can't, so they need an arm here.
@@ -81,6 +84,17 @@ pub fn current(db: &impl Read) -> Result<u8, StorageError> {
     Ok(db.get(&LEVEL, &0)?.map_or(FIRST, |level| u8::try_from(level).unwrap_or(u8::MAX)))
 }
 
+/// Whether the state is a registry below [`OLDEST_SERVED`]. That of a new cluster has no registry yet.
+pub fn is_too_old(db: &impl Read) -> Result<bool, StorageError> {
+    Ok(current(db)? < OLDEST_SERVED && db.get(&REPOSITORY, &0)?.is_some())
+}
+
+/// The level that finishes an upgrade to this release. `None` if the cluster has it, or is not served yet.
+pub fn next(db: &impl Read) -> Result<Option<u8>, StorageError> {
+    let is_waiting = (OLDEST_SERVED..readable()).contains(&current(db)?);
+    Ok(is_waiting.then(readable))
+}
+
 /// Why a command may not enter the log yet. `None` if it may.
 pub fn refusal_for(db: &impl Read, request: &Request) -> Result<Option<Refusal>, StorageError> {
     let level = current(db)?;
@@ -132,6 +146,9 @@ impl Rule for LevelRaise {
 
         if begins(Feature::BouncePermission) {
             crate::auth::add_bounces_role(ctx)?;
+        }
+        if Feature::SafeDefaults.is_on_at(self.to) {
+            crate::cluster::upgrade::finish(ctx, self.to)?;
         }
 
         match ctx.get(&LEVEL, &0)? {

@@ -5,3 +5,4 @@ mod lost_changes;
 pub mod node_ids;
 pub mod skipped_numbers;
 mod test_clock;
+mod upgrade;
