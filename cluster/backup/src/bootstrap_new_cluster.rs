@@ -11,11 +11,12 @@ use registry::{
     cluster::{
         lost_changes::LostChange,
         node::{self, NodeAllocate},
+        upgrade::UpgradeNote,
     },
     crypto::keys,
     engine::{
         apply::{CommittedEntry, apply_batch},
-        feature_level,
+        feature_level::{self, LevelRaise, OLDEST_SERVED},
     },
     repository::{
         restore_hold::RestoreHold,
@@ -125,7 +126,14 @@ impl RestoreTarget {
         warnings.extend(correct_digest(&store, digest_offset));
 
         let mut commands = BootstrapCommands::new(&store, &reason)?;
-        commands.skip_identifiers(Counters::after(&seen, wall_clock())?)?;
+        let start = Counters::after(&seen, wall_clock())?;
+        commands.skip_identifiers(&start);
+        commands.prepare_level()?;
+        for series in [NumberSeries::Cases, NumberSeries::Notices] {
+            // It is refused if the series is that far already.
+            let skip = Command::NumbersSkip(NumbersSkip { series, next: start.next_number });
+            commands.run(commands.by.clone(), skip)?;
+        }
 
         // The restored state may be outdated, so zones, mail and backups wait for the operator.
         commands.execute(Command::RestoreHold(RestoreHold { is_on: true }))?;
@@ -252,17 +260,21 @@ impl BootstrapCommands<'_> {
         Ok(BootstrapCommands { store, svtrids, by: Actor::operator("restore").with_reason(reason) })
     }
 
-    /// Moves the counters to `start`. The log index and the object numbers are in no row, so that works at every
-    /// feature level.
-    fn skip_identifiers(&mut self, start: Counters) -> Result<(), BackupError> {
+    /// Moves the log index and the object numbers, which are in no row, to `start`.
+    fn skip_identifiers(&mut self, start: &Counters) {
         let mut batch = self.store.begin();
         batch.skip_ids(start.next_id);
         let meta = batch.header().meta.clone();
         batch.commit(start.index, meta);
+    }
 
-        // A cluster whose level is too low for the command refuses it, and then these numbers go on as they are.
-        for series in [NumberSeries::Cases, NumberSeries::Notices] {
-            self.run(self.by.clone(), Command::NumbersSkip(NumbersSkip { series, next: start.next_number }))?;
+    /// Raises a level that is only replayed. The wait for the next one begins again, because the nodes are new.
+    fn prepare_level(&mut self) -> Result<(), BackupError> {
+        if feature_level::current(&self.store.view())? < OLDEST_SERVED {
+            self.execute(Command::LevelRaise(LevelRaise { to: OLDEST_SERVED }))?;
+        }
+        if UpgradeNote::Ready.find(&self.store.view())?.is_some() {
+            self.execute(UpgradeNote::Ready.remove())?;
         }
         Ok(())
     }
