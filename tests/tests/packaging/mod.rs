@@ -2,5 +2,6 @@
 
 mod containers;
 mod debian_package;
+mod running_old_level;
 mod systemd_service;
 mod verified_release;
