@@ -88,7 +88,7 @@ pub const EXCEPTIONS: [(&str, &[&str]); 12] = [
     ("`report show` prints what it would send", &["report send"]),
     ("`restore-hold status` shows what is held", &["restore-hold discard", "jobs discard"]),
     ("without --yes, it only shows what it would do", &["cluster recover", "cluster replace-node"]),
-    ("without --yes, it only shows the levels", &["cluster upgrade"]),
+    ("without an option, it only shows what it would do", &["cluster upgrade"]),
 ];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,14 +1,18 @@
 //! Runs the operation that a request names. The macro `catalog!` turns each line of the catalog into code.
 
 use crate::{
-    ApiError, ApiErrorKind, BoxFuture, Chunks, Context, Mutation, Operation, OperationKind, Prepared, Query,
-    RequestLog, Stream, Workflow,
+    AcceptClock, ApiError, ApiErrorKind, BoxFuture, Chunks, Context, Mutation, Operation, OperationKind,
+    Prepared, Query, RequestLog, ShowClock, ShowClusterStatus, Stream, Workflow,
     auth::guarded_stream::while_authorized,
     catalog::ROUTES,
     dry_run::{DRY_RUN_PREFIX, DryRunLog, has_dry_run},
     operation::MutationReply,
 };
-use registry::auth::Permission;
+use registry::{
+    Freshness,
+    auth::Permission,
+    engine::feature_level::{self, OLDEST_SERVED},
+};
 use security_log::Client;
 use serde::Serialize;
 use std::sync::Arc;
@@ -92,6 +96,7 @@ pub async fn dispatch(context: Context, name: &str, body: &[u8]) -> Result<Opera
         return Err(ApiError::bad_request(ApiError::NO_SUCH_OPERATION, message));
     };
     let context = context.authorize(route.permissions).await?;
+    ensure_served(&context, route).await?;
     if previewed.is_none() {
         return (route.start)(&context, body).await;
     }
@@ -105,6 +110,21 @@ pub async fn dispatch(context: Context, name: &str, body: &[u8]) -> Result<Opera
     let context = context.for_dry_run(log.clone());
     let error = (route.start)(&context, body).await.err();
     encode(&log.finish(error)?)
+}
+
+/// Refuses an operation on data that is only replayed. A raise can need a confirmed clock, and the status shows that.
+async fn ensure_served(context: &Context, route: &Route) -> Result<(), ApiError> {
+    if [ShowClusterStatus::NAME, ShowClock::NAME, AcceptClock::NAME].contains(&route.name) {
+        return Ok(());
+    }
+    if feature_level::is_too_old(&context.services().backend.view(Freshness::Local).await?)? {
+        let message = format!(
+            "this node serves nobody until its data has risen to feature level {OLDEST_SERVED}; its log says what that \
+             waits for"
+        );
+        return Err(ApiError::new(ApiErrorKind::Unavailable, "level_too_old", message));
+    }
+    Ok(())
 }
 
 pub(crate) async fn run_query<O: Query>(context: &Context, body: &[u8]) -> Result<OperationOutput, ApiError> {

@@ -22,6 +22,19 @@ impl BackupService {
         }
     }
 
+    /// Makes a backup now, and reads it again. Returns `false` if another one is in progress.
+    pub async fn create_verified(
+        self: &Arc<Self>,
+        progress: &JobProgress,
+    ) -> Result<bool, BackupServiceError> {
+        let progress = progress.clone();
+        let location = self.own_location().await?.with_progress(move || progress.report());
+        let Some(running) = self.try_start() else { return Ok(false) };
+        let created = running.create(&location, false).await?;
+        self.catalogs.load(location).await?.verify_checksums(&created).await?;
+        Ok(true)
+    }
+
     async fn backup_if_due(
         self: &Arc<Self>,
         every_h: u32,

@@ -94,7 +94,7 @@ impl BackupService {
     }
 
     /// The location, unless it has lost the earlier backups.
-    async fn own_location(&self) -> Result<BackupLocation, BackupServiceError> {
+    pub(super) async fn own_location(&self) -> Result<BackupLocation, BackupServiceError> {
         let location = self.open_location().await?;
         if self.has_lost_files(&location).await? {
             return Err(BackupServiceError::LostFiles(location.to_string()));

@@ -5,7 +5,9 @@ use super::{
     reports::{Detail, STATUS_TIMEOUT},
 };
 use futures_util::future::join_all;
-use operations::{AwaitedNode, ClusterStatus, DateTime, IndexBuildStatus, MemberStatus, NodeHealth};
+use operations::{
+    AwaitedNode, ClusterStatus, DateTime, IndexBuildStatus, MemberStatus, NodeHealth, UpgradeStatus,
+};
 use raft::{ClockState, NodeInfo, RaftStatus};
 use registry::{
     cluster::node::{NodeRole, NodeState},
@@ -54,6 +56,7 @@ impl Fleet {
             .map(|((id, node), responses)| self.member_status(*id, node, responses, &own, leader))
             .collect();
 
+        let view = self.cluster.store().view();
         let status = ClusterStatus {
             cluster_id: self.bootstrap.cluster_id.clone(),
             cluster_name: self.bootstrap.cluster_name.clone(),
@@ -62,7 +65,8 @@ impl Fleet {
             term: own.term,
             level: own.level,
             // The store reports a failed read itself, and the members are worth showing even then.
-            index_build: IndexBuildStatus::of(&self.cluster.store().view()).unwrap_or_default(),
+            index_build: IndexBuildStatus::of(&view).unwrap_or_default(),
+            upgrade: UpgradeStatus::of(&view, &members, self.file.backup.is_some()).unwrap_or_default(),
             voter_sets: self.cluster.voter_sets(leader),
             awaited: self.awaited(&own).unwrap_or_default(),
             has_simulated_distances: self.file.has_simulated_distances(),

@@ -16,6 +16,7 @@ pub(crate) mod zone;
 pub mod cluster_job_status;
 mod domain_count;
 mod error;
+mod finish_upgrade;
 mod inbox_mail;
 mod index_build;
 mod log_purge;
@@ -159,9 +160,9 @@ impl Jobs {
     async fn announce_address(self, file: ClusterFile) {
         let listed = file.nodes.iter().map(|(id, node)| (*id, node.addresses.raft.to_string())).collect();
         let address = file.nodes[&self.cluster.id()].addresses.raft.to_string();
-        let mut job = self
-            .job_registry
-            .register("announce", JobSpec { retry_max: JobSpec::DEFAULT.retry, ..JobSpec::DEFAULT });
+        // Nodes that have moved must find each other before they can raise an old level.
+        let spec = JobSpec { retry_max: JobSpec::DEFAULT.retry, ..JobSpec::DEFAULT };
+        let mut job = self.job_registry.register("announce", spec).ungated();
 
         let applied = || self.cluster.store().applied();
         loop {

@@ -9,6 +9,7 @@ mod context;
 mod fellow_voters;
 mod join;
 mod metrics;
+mod old_level;
 mod parts;
 mod peer_server;
 mod raft_startup;

@@ -27,7 +27,7 @@ use command_log::{CommandLog, RetentionLimits};
 use config::{ClusterFile, paths::COMMAND_LOG};
 use job::JobRegistry;
 use operations::Services;
-use registry::SvTridGenerator;
+use registry::{SvTridGenerator, engine::feature_level};
 use std::sync::Arc;
 use tokio::{sync::mpsc, task::JoinSet};
 
@@ -98,6 +98,8 @@ pub fn start(
     };
     let fleet = Fleet::start(tasks, file, bundle, &jobs, &drills, query_metrics);
 
+    tasks.spawn(jobs.clone().finish_upgrade(fleet.clone(), backups.clone()));
+
     // Now all parts exist that Prometheus, other nodes and operators ask.
     metrics.register_collectors(file, &jobs, &fleet);
     peer_requests::register_handler(&jobs, &drills, &challenges, &observer, &fleet);
@@ -144,10 +146,14 @@ fn build_jobs(
         }
     };
 
+    // A state that can't be read fails each job, which reports it.
+    let store = cluster.store().clone();
+    let is_served = move || !matches!(feature_level::is_too_old(&store.view()), Ok(true));
+
     Ok(Jobs {
         dns_checks: Arc::new(DnsChecks::new(&file.dns_checks, cluster, svtrids.clone())),
         data_checker: Arc::new(DataChecker::new(metrics)),
-        job_registry: JobRegistry::new(fault_injection::job_speedup(file)?),
+        job_registry: JobRegistry::new(fault_injection::job_speedup(file)?).with_gate(is_served),
         elections: Elections::default(),
         epp_sessions: epp::OpenSessions::default(),
         cluster: cluster.clone(),

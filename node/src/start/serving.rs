@@ -3,6 +3,7 @@
 use super::{
     context::StartContext,
     join::{bootstrap_or_join, catch_up},
+    old_level,
 };
 use crate::{
     demo,
@@ -55,6 +56,7 @@ async fn become_ready(context: &StartContext<'_>, jobs: &Jobs) -> NodeResult {
     let section = context.section();
     bootstrap_or_join(&jobs.cluster, context.bundle, &section.addresses.raft).await?;
     catch_up(&jobs.cluster, section.role).await;
+    old_level::wait_until_raised(jobs).await?;
 
     // Only a current state says which keys are necessary, and sealing contacts needs those keys.
     jobs.key_ring.ensure_complete().await?;

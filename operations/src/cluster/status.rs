@@ -1,6 +1,6 @@
 //! The cluster's state: its leader, and each member's progress.
 
-use crate::{ApiError, AwaitedNode, Context, DateTime, MemberState, NodeHealth, Open, Query};
+use crate::{ApiError, AwaitedNode, Context, DateTime, MemberState, NodeHealth, Open, Query, UpgradeStatus};
 use registry::{cluster::node::NodeRole, indexes};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -33,6 +33,9 @@ pub struct ClusterStatus {
     /// Present while the leader builds the indexes that came with the feature level.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub index_build: Option<IndexBuildStatus>,
+    /// Present while this node reads a higher feature level than the cluster uses.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub upgrade: Option<UpgradeStatus>,
     /// By id.
     pub members: Vec<MemberStatus>,
     /// The sets of voters that each need a majority: several while the voters change. A voter that is still joining is in

@@ -1,15 +1,18 @@
-//! Checks the nodes, their settings, clocks and memory, and where the certificate authority's key is.
+//! Checks the nodes, their settings, clocks, memory and upgrade, and where the certificate authority's key is.
 
 use super::{
     ClockObservation,
     DoctorCheck::{
-        AuthorityKey, Backup, Certificates, Clocks, Lag, Mail, Memory, Nodes, Peers, Ports, Settings,
+        AuthorityKey, Backup, Certificates, Clocks, Lag, Mail, Memory, Nodes, Peers, Ports, Settings, Upgrade,
     },
     DoctorFinding, FindingStatus, NodeObservation, Observations,
     finding::{comma_separated, node_subject},
     node_problems,
 };
-use crate::{AwaitedNode, ClusterStatus, LAG_MAX, MemberState, MemberStatus, as_sentence};
+use crate::{
+    AwaitedNode, ClusterStatus, LAG_MAX, MemberState, MemberStatus, UpgradeObstacle, UpgradeStatus,
+    as_sentence,
+};
 use std::collections::BTreeSet;
 
 pub(super) fn check(cluster: &ClusterStatus, seen: &Observations) -> Vec<DoctorFinding> {
@@ -22,6 +25,7 @@ pub(super) fn check(cluster: &ClusterStatus, seen: &Observations) -> Vec<DoctorF
     found.extend(node_problems::check(cluster));
     found.extend(cluster.awaited.iter().map(awaited));
     found.extend(lag(cluster));
+    found.extend(cluster.upgrade.as_ref().map(upgrade));
 
     let ids = cluster.members.iter().map(|member| member.id);
     let silent =
@@ -99,6 +103,20 @@ fn awaited(AwaitedNode { id, role, .. }: &AwaitedNode) -> DoctorFinding {
     Nodes
         .warning(&node_subject(*id), format!("Node {id} ({role}) is awaited: it has not joined."))
         .with_step(step)
+}
+
+fn upgrade(upgrade: &UpgradeStatus) -> DoctorFinding {
+    let step = match upgrade.obstacle() {
+        None => return Upgrade.finding(FindingStatus::Ok, "", upgrade.summary()),
+        Some(UpgradeObstacle::Hold) => "To let it finish, run `namingo-admin cluster upgrade --resume`.",
+        Some(UpgradeObstacle::OutdatedMembers) => "Start all nodes with this version.",
+        Some(UpgradeObstacle::SilentMembers) => "Start them, or remove them from the cluster.",
+        Some(UpgradeObstacle::NoBackups) => {
+            "Set up backups, or finish it now with `namingo-admin cluster upgrade --yes`."
+        }
+        Some(UpgradeObstacle::RestoreHold) => "To see what is held, run `namingo-admin restore-hold status`.",
+    };
+    Upgrade.warning("", upgrade.summary()).with_step(step)
 }
 
 fn lag(cluster: &ClusterStatus) -> Vec<DoctorFinding> {

@@ -33,6 +33,7 @@ checks! {
     Peers "peers" "cluster" "No list of nodes that is in use is stale.",
     Clocks "clocks" "cluster" "The clocks agree.",
     Memory "memory" "cluster" "Every node fits the memory of its machine.",
+    Upgrade "upgrade" "cluster" "No upgrade is held up.",
     AuthorityKey "authority-key" "cluster" "No node's data directory has the certificate authority's key.",
     Imports "imports" "data" "No import is open, incomplete or without a comparison.",
     Values "values" "data" "All stored values are within the limits of EPP and escrow.",
@@ -190,6 +191,6 @@ pub(super) fn node_subject(id: u64) -> String {
     format!("node-{id}")
 }
 
-pub(super) fn comma_separated(items: impl IntoIterator<Item = impl Display>) -> String {
+pub(crate) fn comma_separated(items: impl IntoIterator<Item = impl Display>) -> String {
     items.into_iter().map(|item| item.to_string()).collect::<Vec<_>>().join(", ")
 }

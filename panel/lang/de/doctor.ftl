@@ -28,6 +28,7 @@ doctor-group-users = Benutzer und Registrare
 doctor-check-nodes = Knoten
 doctor-check-settings = Gleiche Einstellungen
 doctor-check-peers = Listen der Knoten
+doctor-check-upgrade = Upgrade
 doctor-check-lag = Replikationsrückstand
 doctor-check-clocks = Uhren
 doctor-check-memory = Arbeitsspeicher

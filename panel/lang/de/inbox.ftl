@@ -91,6 +91,10 @@ inbox-findings = { $n ->
        *[other] { $n } Befunde zur Bereitschaft
     }
 inbox-finding-button = Befunde anzeigen
+inbox-upgrade = Upgrade auf Funktionsstufe { $name } prüfen
+inbox-upgrade-button = Anleitung lesen
+inbox-upgrade-due = Es wird ab { $date } automatisch abgeschlossen. Danach kann kein Knoten mehr zurück.
+inbox-upgrade-changes = Diese Einstellungen ändern sich, wenn Sie sie nicht beibehalten: { $changes }.
 inbox-defect = { $name } reparieren
 inbox-defect-button = Befunde anzeigen
 inbox-request = Anfrage { $number }

@@ -28,6 +28,7 @@ doctor-group-users = Users and registrars
 doctor-check-nodes = Nodes
 doctor-check-settings = Equal settings
 doctor-check-peers = Lists of peers
+doctor-check-upgrade = Upgrade
 doctor-check-lag = Replication lag
 doctor-check-clocks = Clocks
 doctor-check-memory = Memory

@@ -91,6 +91,10 @@ inbox-findings = { $n ->
        *[other] { $n } readiness findings
     }
 inbox-finding-button = View findings
+inbox-upgrade = Review the upgrade to feature level { $name }
+inbox-upgrade-button = Read the guide
+inbox-upgrade-due = It finishes by itself from { $date }. After that, no node can go back.
+inbox-upgrade-changes = These settings change, unless you keep them: { $changes }.
 inbox-defect = Repair { $name }
 inbox-defect-button = View findings
 inbox-request = Request { $number }

@@ -28,6 +28,7 @@ doctor-group-users = Utilisateurs et bureaux d’enregistrement
 doctor-check-nodes = Nœuds
 doctor-check-settings = Paramètres identiques
 doctor-check-peers = Listes des nœuds
+doctor-check-upgrade = Mise à niveau
 doctor-check-lag = Retard de réplication
 doctor-check-clocks = Horloges
 doctor-check-memory = Mémoire

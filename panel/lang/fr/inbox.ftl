@@ -91,6 +91,10 @@ inbox-findings = { $n ->
        *[other] { $n } constats de préparation
     }
 inbox-finding-button = Voir les constats
+inbox-upgrade = Vérifier la mise à niveau vers le niveau de fonctionnalités { $name }
+inbox-upgrade-button = Lire le guide
+inbox-upgrade-due = Elle se termine automatiquement à partir du { $date }. Ensuite, aucun nœud ne peut revenir en arrière.
+inbox-upgrade-changes = Ces réglages changent, sauf si vous les conservez : { $changes }.
 inbox-defect = Réparer { $name }
 inbox-defect-button = Voir les constats
 inbox-request = Demande { $number }

@@ -28,6 +28,7 @@ doctor-group-users = Gebruikers en registrars
 doctor-check-nodes = Nodes
 doctor-check-settings = Gelijke instellingen
 doctor-check-peers = Lijsten van nodes
+doctor-check-upgrade = Upgrade
 doctor-check-lag = Replicatieachterstand
 doctor-check-clocks = Klokken
 doctor-check-memory = Geheugen

@@ -91,6 +91,10 @@ inbox-findings = { $n ->
        *[other] { $n } bevindingen over de gereedheid
     }
 inbox-finding-button = Bekijken
+inbox-upgrade = Upgrade naar functieniveau { $name } controleren
+inbox-upgrade-button = Handleiding lezen
+inbox-upgrade-due = De upgrade wordt vanaf { $date } automatisch voltooid. Daarna kan geen node meer terug.
+inbox-upgrade-changes = Deze instellingen veranderen, tenzij u ze behoudt: { $changes }.
 inbox-defect = { $name } herstellen
 inbox-defect-button = Bekijken
 inbox-request = Verzoek { $number }

@@ -48,6 +48,7 @@ const SOURCES: &[Source] = &[
     crate::pages::developers::tokens::tasks,
     crate::pages::developers::webhooks::tasks,
     poll::messages::tasks,
+    crate::pages::upgrade::tasks,
     doctor::tasks,
     doctor::defect_tasks,
 ];

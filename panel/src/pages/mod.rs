@@ -26,6 +26,7 @@ pub mod sandbox;
 pub mod search;
 mod status_switches;
 pub mod tld;
+pub mod upgrade;
 pub mod verification;
 pub mod zone;
 

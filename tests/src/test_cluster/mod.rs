@@ -200,10 +200,16 @@ impl TestCluster {
 
     /// Starts a registry with data that `fill` puts into its directory.
     pub fn start_with_data(voters: u64, edges: u64, fill: impl FnOnce(&Path)) -> TestCluster {
-        let mut registry = TestCluster::new(voters, edges, "");
+        let mut registry = TestCluster::with_data(voters, edges, fill);
+        registry.restart(voters, edges);
+        registry
+    }
+
+    /// The same, without starting it.
+    pub fn with_data(voters: u64, edges: u64, fill: impl FnOnce(&Path)) -> TestCluster {
+        let registry = TestCluster::new(voters, edges, "");
         fs::create_dir(&registry.data_dir).expect("a folder");
         fill(&registry.data_dir);
-        registry.restart(voters, edges);
         registry
     }
 

@@ -17,8 +17,6 @@ use tests::{
     test_cluster::{PortRange, THIS_RELEASE, TestCluster, program, whois},
 };
 
-/// The port offset with which the data was written.
-const WRITTEN_AT: u16 = 41000;
 const DOMAIN: &str = "xmlns:domain='urn:ietf:params:xml:ns:domain-1.0'";
 const CONTACT: &str = "xmlns:contact='urn:ietf:params:xml:ns:contact-1.0'";
 
@@ -32,7 +30,10 @@ pub fn use_ports(dir: &Path, ports: &PortRange) {
     let text = fs::read_to_string(dir.join("cluster.toml")).unwrap();
     let moved = text.split("127.0.0.1:").enumerate().map(|(n, part)| match n {
         0 => part.to_owned(),
-        _ => format!("{}{}", part[..5].parse::<u16>().unwrap() - WRITTEN_AT + ports.offset, &part[5..]),
+        _ => {
+            let (port, rest) = part.split_at(part.find(|c: char| !c.is_ascii_digit()).unwrap());
+            format!("{}{rest}", ports.at(7000 + port.parse::<u16>().unwrap() % 1000).port())
+        }
     });
     fs::write(dir.join("cluster.toml"), moved.collect::<Vec<_>>().join("127.0.0.1:")).unwrap();
 }

@@ -1,12 +1,14 @@
 //! Tests upgrades of a running registry, and nodes that move to other addresses. The next release is this one with one
 //! more feature level: see `node/examples/next_release.rs`.
 
+mod automatic;
 mod before_feature_levels;
 mod data_formats;
 #[cfg(target_os = "linux")]
 mod distant_mixed_cluster;
 mod index_build;
 mod mixed_cluster;
+mod old_levels;
 mod released_data;
 mod webhook_urls;
 

@@ -68,6 +68,14 @@ pub fn release(version: &str) -> TestCluster {
     start(&folder().join(format!("{version}.tar.gz")))
 }
 
+/// The files of a release on this test's ports, with no node started.
+pub fn stopped(version: &str) -> TestCluster {
+    let archive = folder().join(format!("{version}.tar.gz"));
+    let registry = TestCluster::with_data(3, 1, |dir| tar(&["xzf"], &archive, dir));
+    super::before_feature_levels::use_ports(&registry.data_dir, &registry.ports);
+    registry
+}
+
 /// Questions whose answers must stay. Everything that exists is in one of them. An archive has those of its release.
 const QUERIES: &str = "
     tld list

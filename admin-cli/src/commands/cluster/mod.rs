@@ -152,9 +152,13 @@ pub enum ClusterCommand {
     /// Enable the features of a new version, once every node runs it.
     ///
     /// Raises the cluster's feature level, which never falls. Until then, each node can go back to the version before.
-    /// Without --yes, the command only shows the version of each node, and what it would do.
+    /// The level rises by itself once all nodes have run the new version for seven days, after a full backup. The raise
+    /// replaces unsafe former defaults. Without an option, the command only shows the version of each node, and what
+    /// the raise changes.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin cluster upgrade\n  \
+        namingo-admin cluster upgrade --hold\n  \
+        namingo-admin cluster upgrade --keep authinfo_reset:example\n  \
         namingo-admin cluster upgrade --yes")]
     Upgrade(UpgradeArgs),
     /// Start a new cluster from one node's disk, when the majority of the old one is lost for good.

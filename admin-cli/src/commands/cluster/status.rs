@@ -173,6 +173,9 @@ fn render_problems(status: &ClusterStatus) -> String {
     for problem in status.problems() {
         let _ = writeln!(out, "{problem}");
     }
+    if let Some(upgrade) = &status.upgrade {
+        let _ = writeln!(out, "{} `cluster upgrade` shows what it changes.", upgrade.summary());
+    }
     let drained = status.drained_services();
     if !drained.is_empty() {
         let _ = writeln!(out, "no node is available for {}", drained.join(", "));

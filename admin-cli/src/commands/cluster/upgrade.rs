@@ -9,15 +9,30 @@ use crate::{
 };
 use clap::Args;
 use config::{NodeAddress, command_hint};
-use operations::{ClusterStatus, MemberStatus, RaiseFeatureLevel, ShowClusterStatus};
+use operations::{
+    ClusterStatus, FormerDefault, HoldUpgrade, KeepFormerDefault, MemberStatus, RaiseFeatureLevel,
+    ShowClusterStatus, UpgradeStatus,
+};
 use registry::cluster::node::NodeRole;
 use serde::Serialize;
 
 #[derive(Debug, Args)]
 pub struct UpgradeArgs {
-    /// Raise the level. Without this, the command only says what it would do
+    /// Raise the level now, even if the upgrade is on hold
     #[arg(long)]
     yes: bool,
+    /// Don't let the level rise by itself
+    #[arg(long, conflicts_with_all = ["yes", "resume"])]
+    hold: bool,
+    /// End the hold. If the seven days are over, the level rises at once
+    #[arg(long, conflicts_with = "yes")]
+    resume: bool,
+    /// Keep the unsafe former default of this setting, such as authinfo_reset:example
+    #[arg(long, value_name = "SETTING")]
+    keep: Vec<String>,
+    /// Undo --keep for this setting
+    #[arg(long, value_name = "SETTING")]
+    replace: Vec<String>,
 }
 
 /// What can be done now, as JSON.
@@ -28,6 +43,9 @@ struct UpgradePlan {
     newest: u8,
     /// The nodes that can't read it yet, or don't answer.
     lacking: Vec<u64>,
+    /// When it happens by itself, and what it changes. Absent if the answering node doesn't know the new level.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    upgrade: Option<UpgradeStatus>,
 }
 
 impl UpgradePlan {
@@ -35,7 +53,7 @@ impl UpgradePlan {
         let newest = status.members.iter().filter_map(|member| member.reads).max().unwrap_or(status.level);
         let lacks = |member: &&MemberStatus| member.reads.is_none_or(|reads| reads < newest);
         let lacking = status.members.iter().filter(lacks).map(|member| member.id).collect();
-        UpgradePlan { level: status.level, newest, lacking }
+        UpgradePlan { level: status.level, newest, lacking, upgrade: status.upgrade.clone() }
     }
 
     fn is_done(&self) -> bool {
@@ -46,11 +64,26 @@ impl UpgradePlan {
 impl UpgradeArgs {
     pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
         let client = target.client()?;
+        if self.hold || self.resume {
+            client.call(&HoldUpgrade { is_held: self.hold }).await?;
+        }
+        for setting in self.keep {
+            client.call(&KeepFormerDefault { setting, is_kept: true }).await?;
+        }
+        for setting in self.replace {
+            client.call(&KeepFormerDefault { setting, is_kept: false }).await?;
+        }
+
         let status = client.call(&ShowClusterStatus {}).await?;
         let plan = UpgradePlan::from_status(&status);
         if self.yes && !plan.is_done() && plan.lacking.is_empty() {
             let raised = client.call(&RaiseFeatureLevel { to: plan.newest }).await?;
-            return CommandOutput::new(&raised, format!("The cluster uses feature level {}.", raised.level));
+            let text = format!(
+                "The cluster uses feature level {}.\n{}",
+                raised.level,
+                render_defaults(&raised.defaults)
+            );
+            return CommandOutput::new(&raised, text.trim_end().to_owned());
         }
         Ok(CommandOutput::new(&plan, render(&status, &plan))?.with_success(!self.yes || plan.is_done()))
     }
@@ -62,13 +95,13 @@ fn render(status: &ClusterStatus, plan: &UpgradePlan) -> String {
     };
     let rows: Vec<_> = status.members.iter().map(row).collect();
     let table = columns(["NODE", "VERSION", "READS UP TO LEVEL"], &rows);
-    let UpgradePlan { level, newest, lacking } = plan;
+    let UpgradePlan { level, newest, lacking, upgrade } = plan;
     let nodes: Vec<String> = lacking.iter().map(u64::to_string).collect();
     let verdict = match lacking.is_empty() {
         _ if plan.is_done() => "There is nothing to do: no node knows a newer level.".to_owned(),
         true => format!(
             "Every node can read level {newest}. Once it is used, no node can go back to an earlier version.\n\
-             To use it: namingo-admin cluster upgrade --yes"
+             To use it now: namingo-admin cluster upgrade --yes"
         ),
         false => {
             let steps: String = status.members.iter().filter_map(steps_for_silent_edge).collect();
@@ -78,7 +111,36 @@ fn render(status: &ClusterStatus, plan: &UpgradePlan) -> String {
             )
         }
     };
-    format!("The cluster uses feature level {level}.\n\n{table}\n{}", command_hint::complete(&verdict))
+    let outlook = upgrade.as_ref().map(render_outlook).unwrap_or_default();
+    format!(
+        "The cluster uses feature level {level}.\n\n{table}{}",
+        command_hint::complete(&format!("{outlook}\n{verdict}"))
+    )
+}
+
+/// What the raise changes, and when it happens by itself.
+fn render_outlook(upgrade: &UpgradeStatus) -> String {
+    let mut text = render_defaults(&upgrade.defaults);
+    if upgrade.defaults.iter().any(|default| !default.is_kept) {
+        text += "\nTo keep a value: namingo-admin cluster upgrade --keep SETTING\n";
+    }
+    // The verdict names the nodes that the level waits for.
+    if upgrade.is_held || upgrade.outdated.is_empty() && upgrade.silent.is_empty() {
+        text += &format!("\n{}\n", upgrade.summary());
+    }
+    text
+}
+
+fn render_defaults(defaults: &[FormerDefault]) -> String {
+    if defaults.is_empty() {
+        return String::new();
+    }
+    let row = |default: &FormerDefault| {
+        let after = if default.is_kept { format!("{} (kept)", default.former) } else { default.safe.clone() };
+        [default.setting.clone(), default.former.clone(), after, default.risk.clone()]
+    };
+    let rows: Vec<_> = defaults.iter().map(row).collect();
+    format!("\n{}", columns(["SETTING", "BEFORE", "AFTER", "RISK OF THE OLD VALUE"], &rows))
 }
 
 /// The level can't rise without such an edge. With an older version, it would return, and serve old data for ever.
@@ -111,7 +173,8 @@ mod tests {
     #[test]
     fn a_level_waits_for_every_node() {
         assert_eq!(planned(1, &[Some(2), Some(1), None]).lacking, [2, 3]);
-        assert_eq!(planned(1, &[Some(2), Some(2)]), UpgradePlan { level: 1, newest: 2, lacking: vec![] });
+        let ready = UpgradePlan { level: 1, newest: 2, lacking: vec![], upgrade: None };
+        assert_eq!(planned(1, &[Some(2), Some(2)]), ready);
         assert!(planned(2, &[Some(2), Some(2)]).is_done());
         assert!(planned(1, &[None, None]).is_done());
     }

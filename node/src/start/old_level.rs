@@ -1,0 +1,78 @@
+//! Data below [`OLDEST_SERVED`] is replayed, and never served. The node waits here until the leader has raised its level.
+
+use crate::{fatal_error::NodeResult, jobs::Jobs};
+use futures_util::future::join_all;
+use registry::{
+    Command,
+    engine::feature_level::{self, LevelRaise, OLDEST_SERVED},
+};
+use std::time::Duration;
+use tokio::time::sleep;
+
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
+/// The pause after an attempt, which asks all members.
+const RETRY_INTERVAL: Duration = Duration::from_millis(500);
+/// A member that takes longer to answer is away.
+const STATUS_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// Returns once the level is served. While this node leads, it raises an older one.
+///
+/// # Errors
+/// The state can't be read.
+pub async fn wait_until_raised(jobs: &Jobs) -> NodeResult {
+    let store = jobs.cluster.store();
+    let mut logged = String::new();
+    loop {
+        let level = feature_level::current(&store.view())?;
+        if level >= OLDEST_SERVED {
+            return Ok(());
+        }
+        // A new cluster gets its level from the scheduler.
+        if !feature_level::is_too_old(&store.view())? {
+            sleep(POLL_INTERVAL).await;
+            continue;
+        }
+
+        let Err(reason) = raise(jobs, level).await else { continue };
+        if reason != logged {
+            tracing::warn!(
+                "this node serves nobody until feature level {level} has risen to {OLDEST_SERVED}: {reason}"
+            );
+            logged = reason;
+        }
+        sleep(RETRY_INTERVAL).await;
+    }
+}
+
+/// # Errors
+/// What the raise waits for.
+async fn raise(jobs: &Jobs, level: u8) -> Result<(), String> {
+    let cluster = &jobs.cluster;
+    if !cluster.is_leader() {
+        return Err(
+            "the leader raises it, unless it runs an earlier version; stop each node that does".into()
+        );
+    }
+
+    let ask = |id: u64| async move { (id, cluster.status_of(id, STATUS_TIMEOUT).await) };
+    let mut outdated = Vec::new();
+    let mut away = Vec::new();
+    for (id, response) in join_all(cluster.status().members.into_keys().map(ask)).await {
+        match response {
+            Ok(status) if status.release.reads < OLDEST_SERVED => outdated.push(id),
+            Ok(_) => {}
+            Err(_) => away.push(id),
+        }
+    }
+    if !outdated.is_empty() {
+        return Err(format!("the nodes {outdated:?} can't read that level; upgrade or stop them"));
+    }
+
+    let raised = jobs.run_command(Command::LevelRaise(LevelRaise { to: OLDEST_SERVED })).await;
+    raised.map_err(|error| error.to_string())?;
+    tracing::info!(from = level, to = OLDEST_SERVED, "the feature level was raised");
+    if !away.is_empty() {
+        tracing::warn!("the nodes {away:?} were away during the raise; upgrade them before they start again");
+    }
+    Ok(())
+}
