@@ -5,7 +5,7 @@
 use crate::engine::feature_level;
 use storage::{Read, StorageError};
 
-/// Name, level, and the sentence in `docs/reference/feature-levels.md`.
+/// Name, level, and what changes.
 macro_rules! features {
     ($($name:ident = $level:expr, $description:literal;)*) => {
         /// A change of behaviour that begins at a feature level. It is never stored, so names and order can change.
@@ -21,13 +21,6 @@ macro_rules! features {
             pub const fn level(self) -> u8 {
                 match self {
                     $(Feature::$name => $level,)*
-                }
-            }
-
-            /// What changes, for operators.
-            pub const fn description(self) -> &'static str {
-                match self {
-                    $(Feature::$name => $description,)*
                 }
             }
         }

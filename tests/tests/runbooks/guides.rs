@@ -11,7 +11,7 @@ use std::{
 };
 use tests::wait::TIMEOUT;
 
-const PAGES: [&str; 10] = [
+const PAGES: [&str; 9] = [
     "backup.md",
     "break-in.md",
     "disaster-recovery.md",
@@ -20,7 +20,6 @@ const PAGES: [&str; 10] = [
     "runbooks.md",
     "staging-copy.md",
     "undo.md",
-    "upgrade-from-old-releases.md",
     "upgrade.md",
 ];
 
