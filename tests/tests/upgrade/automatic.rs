@@ -10,7 +10,7 @@ use tests::{
     test_cluster::TestCluster,
 };
 
-const LAST_RUN: &str = "namingo_job_last_success_seconds{job=\"upgrade\"}";
+const LAST_RUN: &str = "namingo_job_last_success_seconds{name=\"upgrade\"}";
 
 fn level(registry: &TestCluster) -> Value {
     admin_json(registry, "cluster status")["level"].clone()

@@ -145,13 +145,13 @@ fn below_the_oldest_level_a_node_serves_nobody_and_a_majority_raises_it() {
     let refusal = registry.admin_refused(1, &["domain", "list"]);
     assert!(refusal.contains("serves nobody until its data has risen"), "{refusal}");
     assert!(Session::try_open(registry.at(1, 7700)).is_err());
-    assert_eq!(registry.count(1, "namingo_job_active{job=\"das-index\"}"), 0.0);
+    assert_eq!(registry.count(1, "namingo_job_active{name=\"das-index\"}"), 0.0);
 
     registry.start_node(2);
     registry.wait_logged("the nodes [3] were away during the raise");
     registry.wait_node(4);
     assert!(whois(registry.at(4, 7043), "full.test").unwrap().contains("full.test"));
-    assert_eq!(registry.count(1, "namingo_job_active{job=\"das-index\"}"), 1.0);
+    assert_eq!(registry.count(1, "namingo_job_active{name=\"das-index\"}"), 1.0);
 
     registry.start_node(3);
     assert_eq!(registry.equal_members(3).0, 4);
