@@ -72,10 +72,8 @@ pub async fn create_base(seeder: &Seeder<'_>) -> Result<(), JobError> {
     {
         commands.push(contact(seeder, handle, &contact_data(name, "info@holder.example"), Some("alpha"))?);
     }
-    if feature_level::current(&seeder.view())? >= feature_level::NEWEST {
-        let settings = RepositorySettings { registrar_api: true, ..seeder.repository.settings.clone() };
-        commands.push(Command::SettingsSet(Box::new(SettingsSet { settings })));
-    }
+    let settings = RepositorySettings { registrar_api: true, ..seeder.repository.settings.clone() };
+    commands.push(Command::SettingsSet(Box::new(SettingsSet { settings })));
     for command in commands {
         seeder.submit_idempotent(command).await?;
     }

@@ -2,10 +2,7 @@
 
 use super::{DrillError, DrillRunner, probes::Probes};
 use operations::{DateTime, DrillReport, Milestone};
-use registry::{
-    Actor, Backend, Command, Feature, Outcome, SvTrid,
-    cluster::drill_results::{DrillDetails, DrillRecord},
-};
+use registry::{Actor, Backend, Command, Outcome, SvTrid, cluster::drill_results::DrillRecord};
 
 impl DrillRunner {
     pub(super) fn update_report(&self, change: impl FnOnce(&mut DrillReport)) {
@@ -76,9 +73,6 @@ impl DrillRunner {
         let mut drill = report.to_record();
         // A zero is encoded as one byte.
         drill.write_rate.resize(drill.write_rate.len() + padding_bytes, 0);
-        if !Feature::DrillDetails.is_on(&self.cluster.store().view())? {
-            drill.details = DrillDetails::default();
-        }
         let command = Command::DrillRecord(Box::new(DrillRecord { began, drill }));
 
         let by = self.started_by.lock().clone();

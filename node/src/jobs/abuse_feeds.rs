@@ -8,7 +8,7 @@ use http_client::{Addresses, Client, ClientOptions, HttpError, Method, Response,
 use job::{JobProgress, JobSpec};
 use operations::{FeedContentError, FeedMatches, FeedScanner};
 use registry::{
-    Actor, Command, Feature, Outcome,
+    Actor, Command, Outcome,
     cases::{self, CaseQueue, Category, Evidence, FEED_BATCH_MAX, FeedReport},
     crypto::document::Document,
     repository,
@@ -36,8 +36,6 @@ enum FeedError {
     HeaderFile(PathBuf),
     #[error("more than {WAITING_MAX} cases wait for staff; feeds are read again when there are fewer")]
     QueueFull,
-    #[error("feeds need feature level {}: run `cluster upgrade`", Feature::AbuseFeeds.level())]
-    Level,
     #[error(transparent)]
     Content(#[from] FeedContentError),
     #[error(transparent)]
@@ -97,9 +95,6 @@ impl Jobs {
         config: &FeedConfig,
         progress: &JobProgress,
     ) -> Result<bool, FeedError> {
-        if !Feature::AbuseFeeds.is_on(&self.cluster.store().view())? {
-            return Err(FeedError::Level);
-        }
         if cases::queued(&self.cluster.store().view(), CaseQueue::Staff).nth(WAITING_MAX).is_some() {
             return Err(FeedError::QueueFull);
         }

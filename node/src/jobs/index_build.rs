@@ -3,11 +3,10 @@
 use super::{JobError, Jobs};
 use job::{JobProgress, JobSpec};
 use registry::{
-    Actor, Command, Feature, Outcome,
+    Actor, Command, Outcome,
     indexes::{self, IndexBuild},
 };
 use std::time::{Duration, Instant};
-use storage::StorageError;
 
 /// The longest pause between two batches.
 const PAUSE_MAX: Duration = Duration::from_millis(100);
@@ -24,7 +23,7 @@ impl Jobs {
     }
 
     async fn send_index_batches(&self, progress: &JobProgress) -> Result<(), JobError> {
-        while self.cluster.is_leader() && self.lacks_indexes()? {
+        while self.cluster.is_leader() && !indexes::has_journal(&self.cluster.store().view())? {
             let began = Instant::now();
             match self
                 .submit(Command::IndexBuild(IndexBuild { rows: IndexBuild::ROWS_MAX }), Actor::System)
@@ -37,10 +36,5 @@ impl Jobs {
             tokio::time::sleep(began.elapsed().min(PAUSE_MAX)).await;
         }
         Ok(())
-    }
-
-    fn lacks_indexes(&self) -> Result<bool, StorageError> {
-        let view = self.cluster.store().view();
-        Ok(Feature::SizeIndexes.is_on(&view)? && !indexes::has_journal(&view)?)
     }
 }

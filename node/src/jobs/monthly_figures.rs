@@ -7,7 +7,7 @@ use futures_util::future::join_all;
 use job::{JobProgress, JobSpec};
 use raft::RaftRole;
 use registry::{
-    Actor, Backend, Command, Feature, Outcome, QueryCounters, SvTridGenerator,
+    Actor, Backend, Command, Outcome, QueryCounters, SvTridGenerator,
     reports::{self, QueryCount, RunningTotal},
 };
 use std::time::Duration;
@@ -54,9 +54,6 @@ impl Jobs {
         loop {
             job.wait().await;
             job.run(async {
-                if !Feature::MonthlyFigures.is_on(&self.cluster.store().view())? {
-                    return Ok(());
-                }
                 // first, so that a month has its last queries before it is closed
                 self.collect_counters().await?;
                 self.count_journal(Some(&progress)).await

@@ -163,7 +163,6 @@ abuse-unknown = { $n ->
    *[other] { $n } Einträge entfallen, weil sie hier nicht registriert sind:
 }
 abuse-shrink = Das entfernt { $removed } Domains aus .{ $zone }; die Schrumpfprüfung erlaubt derzeit { $allowed }. Ohne Freigabe bleiben sie in der Zone.
-abuse-shrink-stops = Dann stoppt die Veröffentlichung der ganzen Zone.
 abuse-shrink-approve = Diese Entfernungen aus der Zone freigeben
 abuse-shrink-request = Freigabe einschließen
 abuse-shrink-request-hint = Ihre Rolle betreibt keine Zonen. Die Maßnahme wartet dann auf eine zweite Person.

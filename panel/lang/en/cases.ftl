@@ -163,7 +163,6 @@ abuse-unknown = { $n ->
    *[other] { $n } entries are left out because they aren’t registered here:
 }
 abuse-shrink = This removes { $removed } domains from .{ $zone }, and its shrink check allows { $allowed } now. Without approval, they stay in the zone.
-abuse-shrink-stops = Publication of the whole zone then stops.
 abuse-shrink-approve = Approve these removals from the zone
 abuse-shrink-request = Include the approval
 abuse-shrink-request-hint = Your role doesn’t operate zones, so the measure then waits for a second user.

@@ -163,7 +163,6 @@ abuse-unknown = { $n ->
    *[other] { $n } entrées sont ignorées, car elles ne sont pas enregistrées ici :
 }
 abuse-shrink = Cela retire { $removed } domaines de .{ $zone }, alors que le contrôle de réduction en autorise { $allowed }. Sans approbation, ils restent dans la zone.
-abuse-shrink-stops = La publication de toute la zone s’arrête alors.
 abuse-shrink-approve = Approuver ces retraits de la zone
 abuse-shrink-request = Inclure l’approbation
 abuse-shrink-request-hint = Votre rôle n’exploite pas les zones : la mesure attendra donc un second utilisateur.

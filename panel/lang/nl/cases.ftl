@@ -163,7 +163,6 @@ abuse-unknown = { $n ->
    *[other] { $n } regels vervallen, omdat ze hier niet zijn geregistreerd:
 }
 abuse-shrink = Dit verwijdert { $removed } domeinen uit .{ $zone }, terwijl de krimpcontrole er nu { $allowed } toestaat. Zonder goedkeuring blijven ze in de zone.
-abuse-shrink-stops = De publicatie van de hele zone stopt dan.
 abuse-shrink-approve = Deze verwijderingen uit de zone goedkeuren
 abuse-shrink-request = Goedkeuring meenemen
 abuse-shrink-request-hint = Uw rol beheert geen zones, dus de maatregel wacht dan op een tweede gebruiker.

@@ -16,7 +16,7 @@ use crate::{
 };
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
 use registry::{
-    Command, Feature, Freshness, MINUTE_MS, Refusal, Timestamp,
+    Command, Freshness, MINUTE_MS, Refusal, Timestamp,
     auth::{self, SessionEnd, User},
 };
 use serde::{Deserialize, Serialize};
@@ -152,15 +152,12 @@ pub async fn login(ctx: RequestContext) -> PageResult {
         return again("log-in-late");
     };
 
-    // A key by name lets strangers keep a user out. It is needed only as long as the cluster counts no wrong codes.
-    let mut throttle_keys = vec![format!("address {}", net::source_block(ctx.peer))];
-    if !Feature::WrongCodeLimit.is_on(&ctx.view)? {
-        throttle_keys.push(format!("name {}", first.name));
-    }
+    // A key by name would let strangers keep a user out. The cluster counts the wrong codes of each user.
+    let throttle_key = format!("address {}", net::source_block(ctx.peer));
     let with_proof =
         |ctx: &RequestContext, user: User| Ok(second_factor::verify(ctx, &user)?.map(|proof| (user, proof)));
     let Some((user, proof)) =
-        check_password(&ctx, throttle_keys, &first.name, &first.password, with_proof).await?
+        check_password(&ctx, throttle_key, &first.name, &first.password, with_proof).await?
     else {
         return again("log-in-wrong");
     };
@@ -181,12 +178,12 @@ pub async fn login(ctx: RequestContext) -> PageResult {
 /// Checks a password, and then whatever `more` checks. If one of them is wrong, the next attempt has to wait.
 async fn check_password<T: Send + 'static>(
     ctx: &RequestContext,
-    throttle_keys: Vec<String>,
+    throttle_key: String,
     name: &str,
     password: &str,
     more: fn(&RequestContext, User) -> Result<Option<T>, PageError>,
 ) -> Result<Option<T>, PageError> {
-    let Some(permit) = ctx.panel.memory.login_throttle.acquire(&throttle_keys).await else {
+    let Some(permit) = ctx.panel.memory.login_throttle.acquire(&throttle_key).await else {
         record_failed_sign_in(ctx, name, "throttled")?;
         return Err(PageError::Busy);
     };
@@ -206,7 +203,7 @@ async fn check_password<T: Send + 'static>(
         let is_password_right = user.is_some();
         let verified = user.map_or(Ok(None), |user| more(&ctx, user));
         if matches!(verified, Ok(None)) {
-            ctx.panel.memory.login_throttle.record_failure(&throttle_keys);
+            ctx.panel.memory.login_throttle.record_failure(&throttle_key);
             if is_password_right {
                 second_factor::record_failure(&ctx, &name, permit)?;
             } else {
@@ -222,8 +219,7 @@ async fn check_password<T: Send + 'static>(
 /// Whether this is the password of the user who is logged in.
 pub async fn is_own_password(ctx: &RequestContext, password: &str) -> Result<bool, PageError> {
     let name = &ctx.current_user()?.user.name;
-    let checked =
-        check_password(ctx, vec![format!("proof {name}")], name, password, |_, _| Ok(Some(()))).await?;
+    let checked = check_password(ctx, format!("proof {name}"), name, password, |_, _| Ok(Some(()))).await?;
     Ok(checked.is_some())
 }
 
@@ -265,14 +261,14 @@ pub async fn step_up(ctx: RequestContext) -> PageResult {
     };
 
     // counted apart from logins, so that an attacker can't delay a user who is logged in
-    let throttle_keys = [format!("proof {}", user.name)];
-    let permit = ctx.panel.memory.login_throttle.acquire(&throttle_keys).await.ok_or(PageError::Busy)?;
+    let throttle_key = format!("proof {}", user.name);
+    let permit = ctx.panel.memory.login_throttle.acquire(&throttle_key).await.ok_or(PageError::Busy)?;
     let again = |id| match has_code {
         true => Err(step_up_page(&ctx, next).error_in_field("code", &ctx.t(id))),
         false => Ok(PageResponse::form_error(step_up_page(&ctx, next), ctx.t("accounts-factor-wrong"))),
     };
     let Some(proof) = second_factor::verify(&ctx, user)? else {
-        ctx.panel.memory.login_throttle.record_failure(&throttle_keys);
+        ctx.panel.memory.login_throttle.record_failure(&throttle_key);
         second_factor::record_failure(&ctx, &user.name, permit)?;
         let is_refused = auth::sign_in::load(&ctx.view, &user.name)?.refuses_codes();
         return again(if is_refused { "codes-refused" } else { "code-wrong" });

@@ -18,8 +18,6 @@ const FREE_FAILURES: u32 = 5;
 const WINDOW: Duration = Duration::from_secs(60);
 /// The longest pause, in seconds.
 const PAUSE_MAX_S: u64 = 10;
-/// The same for a key that an attacker can use too. It is shorter, so that one source can't lock out a user name.
-const SHARED_PAUSE_MAX_S: u64 = 2;
 /// How many names and addresses are remembered.
 const CAPACITY: usize = 10_000;
 
@@ -30,13 +28,12 @@ struct Failures {
     last: Instant,
     /// No attempt begins before this.
     next: Instant,
-    pause_max_s: u64,
 }
 
 impl Failures {
     fn pause(&self) -> Duration {
         let extra = self.count.checked_sub(FREE_FAILURES).filter(|_| self.last.elapsed() < WINDOW);
-        Duration::from_secs(extra.map_or(0, |extra| 2_u64.saturating_pow(extra).min(self.pause_max_s)))
+        Duration::from_secs(extra.map_or(0, |extra| 2_u64.saturating_pow(extra).min(PAUSE_MAX_S)))
     }
 }
 
@@ -55,11 +52,11 @@ impl Default for LoginThrottle {
 impl LoginThrottle {
     /// Waits for a permit, and for the pause that earlier failures caused. `None`: too many others wait. Record a failure
     /// before the permit is dropped, so that it counts for the next attempt.
-    pub async fn acquire(&self, keys: &[String]) -> Option<OwnedSemaphorePermit> {
+    pub async fn acquire(&self, key: &str) -> Option<OwnedSemaphorePermit> {
         let wait = async {
             loop {
                 let permit = self.workers.clone().acquire_owned().await.ok()?;
-                let Err(next) = self.try_begin(keys) else { return Some(permit) };
+                let Err(next) = self.try_begin(key) else { return Some(permit) };
                 drop(permit);
                 sleep_until(next).await;
             }
@@ -68,32 +65,25 @@ impl LoginThrottle {
     }
 
     /// Begins an attempt, and with it the next pause. The error says when the current pause ends.
-    fn try_begin(&self, keys: &[String]) -> Result<(), Instant> {
+    fn try_begin(&self, key: &str) -> Result<(), Instant> {
         let mut all = self.failures.lock();
         let now = Instant::now();
-        let next = keys.iter().filter_map(|key| Some(all.get(key)?.next)).max();
-        if let Some(next) = next.filter(|next| *next > now) {
-            return Err(next);
+        let Some(failures) = all.get_mut(&key.to_owned()) else { return Ok(()) };
+        if failures.next > now {
+            return Err(failures.next);
         }
-        for key in keys {
-            if let Some(failures) = all.get_mut(key) {
-                failures.next = now + failures.pause();
-            }
-        }
+        failures.next = now + failures.pause();
         Ok(())
     }
 
-    /// Counts a failure. The first key names who tried; the others are shared, like the user name that was tried.
-    pub fn record_failure(&self, keys: &[String]) {
+    /// Counts a failure. The key names who tried.
+    pub fn record_failure(&self, key: &str) {
         let mut all = self.failures.lock();
         let now = Instant::now();
-        for (position, key) in keys.iter().enumerate() {
-            let pause_max_s = if position == 0 { PAUSE_MAX_S } else { SHARED_PAUSE_MAX_S };
-            let failures = all.record(key.clone(), Failures { count: 0, last: now, next: now, pause_max_s });
-            failures.count = if now - failures.last < WINDOW { failures.count + 1 } else { 1 };
-            failures.last = now;
-            failures.next = now + failures.pause();
-        }
+        let failures = all.record(key.to_owned(), Failures { count: 0, last: now, next: now });
+        failures.count = if now - failures.last < WINDOW { failures.count + 1 } else { 1 };
+        failures.last = now;
+        failures.next = now + failures.pause();
     }
 }
 
@@ -111,11 +101,10 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn pause_grows_with_failures_and_expires() {
         let throttle = LoginThrottle::default();
-        let eve = ["eve".to_owned()];
         let mut pauses = Vec::new();
         for _ in 0..11 {
             pauses.push(throttle.pause("eve").as_secs());
-            throttle.record_failure(&eve);
+            throttle.record_failure("eve");
         }
         assert_eq!(pauses, [0, 0, 0, 0, 0, 1, 2, 4, 8, 10, 10]);
         assert_eq!(throttle.pause("bob").as_secs(), 0);
@@ -124,12 +113,9 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn attacker_cannot_lock_out_a_user() {
+    async fn failures_delay_only_their_own_source() {
         let throttle = LoginThrottle::default();
-        let [eve, ada] =
-            ["eve's address", "ada's address"].map(|source| [source.to_owned(), "ada".to_owned()]);
-        (0..20).for_each(|_| throttle.record_failure(&eve));
-        advance(Duration::from_secs(SHARED_PAUSE_MAX_S)).await;
-        assert!(throttle.try_begin(&eve).is_err() && throttle.try_begin(&ada).is_ok());
+        (0..20).for_each(|_| throttle.record_failure("eve's address"));
+        assert!(throttle.try_begin("eve's address").is_err() && throttle.try_begin("ada's address").is_ok());
     }
 }

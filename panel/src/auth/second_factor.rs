@@ -9,7 +9,7 @@ use crate::{
 };
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
 use registry::{
-    Actor, Command, Feature, Freshness, Refusal, Timestamp,
+    Actor, Command, Freshness, Refusal, Timestamp,
     auth::{
         self, SessionBegin, SessionStepUp, SessionToken, User,
         sign_in::{self, RecoveryCode, SecondFactor, SessionAuthenticate, WrongCodeRecord},
@@ -90,7 +90,7 @@ pub fn record_failure(
         return security_events::record_failed_sign_in(ctx, user, "codes_refused");
     }
 
-    if is_code && Feature::WrongCodeLimit.is_on(&ctx.view)? {
+    if is_code {
         let command = Command::WrongCodeRecord(WrongCodeRecord { user: user.to_owned() });
         let ctx = ctx.clone();
         tokio::spawn(async move {

@@ -13,7 +13,6 @@ use registry::{
         self, PanelSession, User,
         sign_in::{self, InboxMailSend},
     },
-    engine::feature_level,
     registrar, view,
 };
 use security_log::{Client, Interface};
@@ -49,15 +48,10 @@ pub async fn send_daily_mails(panel: &Arc<PanelContext>) -> Result<(), DailyMail
     result
 }
 
-fn command(name: String, lines: Vec<String>) -> Command {
-    Command::InboxMailSend(Box::new(InboxMailSend { name, lines }))
-}
-
 fn recipients(view: &View) -> Result<Vec<User>, StorageError> {
     let now = view::state_time(view);
     let mut users = Vec::new();
-    let is_available = feature_level::current(view)? >= command(String::new(), Vec::new()).since();
-    if !is_available || now.0.rem_euclid(DAY_MS) < FIRST_HOUR * HOUR_MS {
+    if now.0.rem_euclid(DAY_MS) < FIRST_HOUR * HOUR_MS {
         return Ok(users);
     }
     for tenant in [None].into_iter().chain(registrar::all(view)?.into_iter().map(|(id, _)| Some(id))) {
@@ -101,7 +95,9 @@ async fn send(panel: &Arc<PanelContext>, user: User) -> Result<(), PageError> {
         ctx.blocking(super::collect).await?.iter().map(|item| line(ctx.texts, item)).collect();
     if !lines.is_empty() {
         // It is refused if another leader was faster, or the user has just turned the mail off.
-        ctx.submit(command(name, lines), Actor::System).await?.ok();
+        ctx.submit(Command::InboxMailSend(Box::new(InboxMailSend { name, lines })), Actor::System)
+            .await?
+            .ok();
     }
     Ok(())
 }

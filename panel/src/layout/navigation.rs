@@ -211,7 +211,6 @@ fn is_visible(ctx: &RequestContext, tab: &str) -> bool {
             "verification" => verification::cases::is_enabled(ctx),
             "applications" => launch::is_enabled(ctx),
             "pending-creates" => pending_creates::is_enabled(ctx),
-            "bulk-actions" => crate::pages::bulk::is_enabled(ctx),
             "promotions" => crate::pages::billing::promotions::is_enabled(ctx),
             "sandbox" => crate::pages::sandbox::is_enabled(ctx),
             "exemptions" => registry::domain::exempt_names(&ctx.view).is_ok_and(|names| !names.is_empty()),

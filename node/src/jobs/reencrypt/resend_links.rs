@@ -4,7 +4,7 @@ use super::{BATCH_PAUSE, scan::ReencryptGoal};
 use crate::jobs::{JobError, Jobs};
 use job::JobProgress;
 use registry::{
-    Actor, Command, Feature, Outcome,
+    Actor, Command, Outcome,
     key_rotation::awaited_links::{self, AwaitedLink, LinksResend},
 };
 use std::collections::{BTreeMap, btree_map::Entry};
@@ -25,9 +25,6 @@ impl Jobs {
     ) -> Result<(), JobError> {
         // The search for the newest epoch also finds the links of older ones.
         let Some(&epoch) = goal.expired.last() else { return Ok(()) };
-        if !Feature::RetirementResendsLinks.is_on(&self.cluster.store().view())? {
-            return Ok(());
-        }
 
         let links = match unsent.entry(epoch) {
             Entry::Occupied(known) => known.into_mut(),

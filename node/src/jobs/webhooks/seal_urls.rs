@@ -1,11 +1,11 @@
-//! Encrypts the URLs that were stored in clear, once the feature level allows it.
+//! Encrypts the URLs that were stored in clear.
 
 use crate::{
     jobs::{JobError, Jobs},
     random::{random, random_u64},
 };
 use registry::{
-    Actor, Command, Feature, Outcome,
+    Actor, Command, Outcome,
     crypto::document::Document,
     repository,
     webhook::{self, WebhookSealUrl},
@@ -24,9 +24,6 @@ impl Jobs {
 
     fn next_webhook_url(&self) -> Result<Option<WebhookSealUrl>, JobError> {
         let view = self.cluster.store().view();
-        if !Feature::SealedWebhookUrls.is_on(&view)? {
-            return Ok(None);
-        }
         let all = webhook::all(&view)?;
         let Some(endpoint) = all.iter().find(|it| it.sealed_url.is_none()) else { return Ok(None) };
 

@@ -14,7 +14,7 @@ use crate::{
 };
 use operations::{AlarmView, CloseAlarm, DateTime};
 use registry::{
-    Actor, Feature,
+    Actor,
     audit::{mass_changes, selection::ChangeSelection},
     auth::Permission,
     bulk::{self, BulkStart, BulkWork, ChangeGroup},
@@ -110,7 +110,7 @@ pub fn card(ctx: &RequestContext, alarm: &AlarmView) -> Result<Card, PageError> 
     }
 
     let may_close = ctx.is_staff() && ctx.has_permission(Permission::RegistrarManage);
-    if alarm.closed.is_none() && may_close && Feature::MassChangeIncidents.is_on(&ctx.view)? {
+    if alarm.closed.is_none() && may_close {
         card = card.section(Form::new("/alarms/close", CloseForm::fields(ctx, alarm), ctx.t("alarm-close")));
     }
     Ok(card)

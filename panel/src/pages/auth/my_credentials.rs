@@ -19,11 +19,8 @@ use crate::{
 };
 use operations::SetUserEmail;
 use registry::{
-    Command, Feature,
-    auth::{
-        UserSecrets,
-        sign_in::{self, CredentialEdit, CredentialsUpdate},
-    },
+    Command,
+    auth::sign_in::{self, CredentialEdit, CredentialsUpdate},
 };
 
 form! {
@@ -80,11 +77,6 @@ pub async fn change_password(ctx: RequestContext) -> PageResult {
         return Err(page.error_in_field("current", &ctx.t("accounts-password-wrong")));
     }
 
-    if !Feature::PasswordChangeKeepsSession.is_on(&ctx.view)? {
-        let secrets = UserSecrets { name: name.into(), password: Some(password), totp_secret: None };
-        ctx.submit(Command::UserSecrets(Box::new(secrets)), ctx.current_user()?.user.actor("")).await??;
-        return Ok(login::signed_out("/login?reset=yes"));
-    }
     update(&ctx, CredentialEdit::Password(password)).await?;
     saved(&ctx, "password").await
 }

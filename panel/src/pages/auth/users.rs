@@ -24,13 +24,12 @@ use operations::{
     InviteUser, Query, RemoveUser, ResumeUser, SetUserEmail, ShowInvitation, SuspendUser, UpdateUser,
 };
 use registry::{
-    Command, Feature, ObjectKind, RegistrarId,
+    Command, ObjectKind, RegistrarId,
     auth::{
         self, Permission, User,
         api_token::{self, ApiTokenRevoke},
         sign_in::{self, SignIn, UserLinkKind},
     },
-    engine::feature_level,
     registrar,
 };
 
@@ -301,7 +300,7 @@ fn add_forms(
         object.form("email", ctx.t("accounts-change-email"), String::new(), form);
     }
     let has_email = found.email.is_some() || found.unconfirmed_email().is_some();
-    if is_other && has_email && !ctx.is_staff() && Feature::OwnersRemoveAddresses.is_on(&ctx.view)? {
+    if is_other && has_email && !ctx.is_staff() {
         let title = "accounts-remove-email";
         object.form(
             "remove-email",
@@ -312,7 +311,7 @@ fn add_forms(
     }
 
     let suspend = Command::UserSuspend(auth::UserSuspend { name: user.name.clone() });
-    if feature_level::current(&ctx.view)? >= suspend.since() && preview::check(ctx, &suspend).is_ok() {
+    if preview::check(ctx, &suspend).is_ok() {
         let form = form("suspend", None, "user-suspend");
         object.form("suspend", ctx.t("user-suspend"), ctx.t("user-suspend-text"), form);
     }

@@ -19,7 +19,7 @@ use crate::{
 };
 use operations::{BulkJobView, ListBulkJobs, Query};
 use registry::{
-    Feature, Outcome, Timestamp,
+    Outcome, Timestamp,
     audit::{history::Author, selection::changed_objects},
     view::paged_lists,
 };
@@ -33,11 +33,6 @@ const SCANNED_MAX: usize = 50_000;
 
 pub fn path(number: u64) -> String {
     format!("{PATH}/{number}")
-}
-
-/// Whether the cluster's feature level has jobs, and numbers for bulk actions.
-pub fn is_enabled(ctx: &RequestContext) -> bool {
-    Feature::BulkActionNumbers.is_on(&ctx.view).unwrap_or(false)
 }
 
 /// The text of a word. `pattern` gives its id, as `bulk-kind-{}`.

@@ -1,6 +1,6 @@
 //! Changes to some or all of a registrar's domains: one name server, one contact, or their restore.
 
-use super::{PATH, is_enabled, review, transfers};
+use super::{PATH, review, transfers};
 use crate::{
     components::{Alert, Block, Form, ListAction, Page, Severity, Tab},
     forms::{self, Checkbox, Name, Optional, Options, OrShow, Reason, Text, form},
@@ -50,7 +50,7 @@ fn title(ctx: &RequestContext, kind: BulkKind) -> String {
 }
 
 fn offered_kinds(ctx: &RequestContext) -> impl Iterator<Item = BulkKind> + use<> {
-    let is_offered = is_enabled(ctx) && can_open(ctx, FORM_PATH);
+    let is_offered = can_open(ctx, FORM_PATH);
     KINDS.into_iter().filter(move |_| is_offered)
 }
 

@@ -1,6 +1,6 @@
 //! Undoes a selection of the audit log. The user leaves out the groups of changes that were meant.
 
-use super::{PATH, is_enabled, label, review};
+use super::{PATH, label, review};
 use crate::{
     components::{Alert, Block, Button, Field, FieldKind, Form, Inline, Line, Page, Severity},
     forms::{Checkbox, Choices, Number, Optional, OrShow, StaffReason, form},
@@ -50,7 +50,7 @@ pub fn button(ctx: &RequestContext, number: u64) -> Option<Button> {
 /// The button of the audit log. An undo knows no search text or actor, and must not take more than the list shows.
 pub fn selection_button(ctx: &RequestContext) -> Option<Button> {
     let has_other_filter = ["q", "actor", "kind"].iter().any(|name| !ctx.query.get(name).is_empty());
-    let is_offered = is_enabled(ctx) && can_open(ctx, "/undo") && has_selection(ctx) && !has_other_filter;
+    let is_offered = can_open(ctx, "/undo") && has_selection(ctx) && !has_other_filter;
     is_offered.then(|| Button::new(query(ctx).url(&[]), ctx.t("undo-these")).icon("undo").primary())
 }
 

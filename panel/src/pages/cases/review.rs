@@ -49,11 +49,7 @@ pub(super) async fn show(
         page.blocks.insert(0, approval_card(ctx).into());
     }
     for stop in &stops {
-        let mut text = shrink_text(ctx, "abuse-shrink", stop);
-        if !registry::Feature::RemovalsWithheldBySource.is_on(&ctx.view)? {
-            text = format!("{text} {}", ctx.t("abuse-shrink-stops"));
-        }
-        page = page.alert(Alert::new(Severity::Warn, text));
+        page = page.alert(Alert::new(Severity::Warn, shrink_text(ctx, "abuse-shrink", stop)));
     }
 
     page = forms::pasted_names::with_notices(page, &listed.notices);

@@ -63,13 +63,13 @@ pub async fn create(mut ctx: RequestContext) -> PageResult {
 
     // This node may not know yet that the token was replaced.
     ctx.view = ctx.panel.services.backend.view(Freshness::Linearizable).await?;
-    let throttle_keys = [format!("disclosure account {}", net::source_block(ctx.peer))];
+    let throttle_key = format!("disclosure account {}", net::source_block(ctx.peer));
     let Some((name, account)) =
         disclosure::authenticate(&ctx.view, ctx.bearer.as_deref().unwrap_or_default())?
     else {
         sign_in.failed("invalid_token").record();
-        drop(ctx.panel.memory.login_throttle.acquire(&throttle_keys).await.ok_or(PageError::Busy)?);
-        ctx.panel.memory.login_throttle.record_failure(&throttle_keys);
+        drop(ctx.panel.memory.login_throttle.acquire(&throttle_key).await.ok_or(PageError::Busy)?);
+        ctx.panel.memory.login_throttle.record_failure(&throttle_key);
         return json_error(401, "token", "send the account's token as: Authorization: Bearer ACCOUNT.TOKEN");
     };
 

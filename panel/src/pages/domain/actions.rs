@@ -347,7 +347,7 @@ pub(super) async fn prepare(
 
 /// The form's unknown name servers, if the update creates them itself. [`host_steps`] reports the errors among them.
 fn own_hosts(ctx: &RequestContext, name: &DomainName, domain: &Domain) -> Result<Vec<HostCreate>, PageError> {
-    if !new_hosts::come_with_domain(ctx)? || !uses_host_objects(ctx, name)? {
+    if !new_hosts::come_with_domain(ctx) || !uses_host_objects(ctx, name)? {
         return Ok(Vec::new());
     }
     let missing = new_hosts::missing(ctx, &entered_servers(ctx)?)?.unwrap_or_default();
@@ -440,19 +440,16 @@ fn with_contacts(
 pub(super) async fn host_steps(
     ctx: &RequestContext,
     name: &DomainName,
-    domain: &Domain,
     form: &Page,
 ) -> Result<Vec<Step>, PageError> {
     if !uses_host_objects(ctx, name)? {
         return Ok(Vec::new());
     }
     let missing = new_hosts::missing(ctx, &entered_servers(ctx)?)?.or_show(form)?;
-    if new_hosts::come_with_domain(ctx)? {
+    if new_hosts::come_with_domain(ctx) {
         return Ok(Vec::new());
     }
-    let sponsor =
-        if ctx.is_staff() { registrar::handle_of(&ctx.view, domain.sponsor)? } else { String::new() };
-    Ok(Step::all(ctx, new_hosts::create_commands(ctx, missing, &sponsor).await?))
+    Ok(Step::all(ctx, new_hosts::create_commands(ctx, missing).await?))
 }
 
 pub(super) fn uses_host_objects(ctx: &RequestContext, name: &DomainName) -> Result<bool, PageError> {
@@ -620,7 +617,7 @@ pub async fn submit(mut ctx: RequestContext) -> PageResult {
         false => dialog.back(format!("{}/{word}", path(name.as_str()))),
     };
     if action == DomainAction::Update {
-        dialog = dialog.with_steps(host_steps(&ctx, &name, &domain, &form).await?, Vec::new());
+        dialog = dialog.with_steps(host_steps(&ctx, &name, &form).await?, Vec::new());
     } else if let Some(code) = ActionForm::parse(&ctx)?.code.filter(|_| action == DomainAction::SetAuthInfo) {
         dialog = dialog.reveal(ctx.t("transfer-code"), code);
     }

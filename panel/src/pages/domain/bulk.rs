@@ -171,7 +171,7 @@ pub async fn submit(ctx: RequestContext) -> PageResult {
 
         // All domains get the same name servers, so missing hosts are created only once.
         if action == DomainAction::SetNameServers && steps.is_empty() {
-            steps = actions::host_steps(&latest, &name, &domain, &form).await?;
+            steps = actions::host_steps(&latest, &name, &form).await?;
         }
         commands.push((typed.clone(), actions::prepare(&latest, action, &name, &domain).await??.command));
     }

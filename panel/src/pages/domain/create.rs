@@ -183,12 +183,12 @@ async fn details(
     }
 
     let mut hosts = Vec::new();
-    if new_hosts::come_with_domain(ctx)? {
+    if new_hosts::come_with_domain(ctx) {
         hosts = new_hosts::for_command(std::mem::take(&mut missing), sponsor(ctx));
     }
     let is_later = |server: &NameServer| matches!(names, [(_, only)] if server.is_below(only));
     let (later, first): (Vec<_>, Vec<_>) = missing.into_iter().partition(is_later);
-    before.extend(new_hosts::create_commands(ctx, first, sponsor(ctx)).await?);
+    before.extend(new_hosts::create_commands(ctx, first).await?);
     Ok(Ok(Details {
         years,
         reason,
@@ -352,7 +352,7 @@ async fn review(
     let before = Step::all(ctx, details.before.clone());
 
     if let [(name, stored)] = names {
-        let mut after = new_hosts::create_commands(ctx, details.later.clone(), sponsor(ctx)).await?;
+        let mut after = new_hosts::create_commands(ctx, details.later.clone()).await?;
 
         // The subordinate hosts don't exist when the domain is created, so an update attaches them afterwards.
         if !after.is_empty() {

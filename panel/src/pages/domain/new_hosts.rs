@@ -9,7 +9,7 @@ use crate::{
 };
 use operations::{CreateHost, Mutation};
 use registry::{
-    Command, DomainName, Feature,
+    Command, DomainName,
     host::{self, HostCreate},
     tld::HOSTS_MAX,
     types::idn,
@@ -78,14 +78,13 @@ pub fn from_form(ctx: &RequestContext) -> Result<Vec<NameServer>, Problem> {
 
 /// Whether the domain's command creates the new hosts, instead of steps of their own. Staff may need approval, and a request
 /// for that holds one command.
-pub fn come_with_domain(ctx: &RequestContext) -> Result<bool, PageError> {
-    Ok(ctx.is_staff() && Feature::HostsWithTheirDomain.is_on(&ctx.view)?)
+pub fn come_with_domain(ctx: &RequestContext) -> bool {
+    ctx.is_staff()
 }
 
 /// The hint below the field.
 pub fn hint(ctx: &RequestContext, id: &str) -> String {
-    let are_created = !ctx.is_staff() || come_with_domain(ctx).unwrap_or(false);
-    if are_created { format!("{} {}", ctx.t(id), ctx.t("register-new-hosts-hint")) } else { ctx.t(id) }
+    format!("{} {}", ctx.t(id), ctx.t("register-new-hosts-hint"))
 }
 
 /// The hosts for [`Command::with_new_hosts`]. `sponsor` is a clID.
@@ -127,16 +126,15 @@ fn other_addresses_error(ctx: &RequestContext, host: &host::Host) -> Result<Line
     Ok(field_errors::at("servers", text("register-host-differs")).and(link))
 }
 
-/// The commands that create hosts. `sponsor` is a clID, or empty if a registrar's own user acts.
+/// The commands with which a registrar's own user creates hosts.
 pub async fn create_commands(
     ctx: &RequestContext,
     servers: Vec<NameServer>,
-    sponsor: &str,
 ) -> Result<Vec<Command>, PageError> {
     let context = ctx.operation_context()?;
     let mut commands = Vec::new();
     for NameServer { name, addresses } in servers {
-        let create = CreateHost { name, sponsor: sponsor.to_owned(), addresses, reason: String::new() };
+        let create = CreateHost { name, sponsor: String::new(), addresses, reason: String::new() };
         commands.push(create.prepare(&context).await?.command);
     }
     Ok(commands)

@@ -191,14 +191,14 @@ pub async fn check_authinfo(
     domain: &Domain,
     code: &str,
 ) -> Result<AuthProof, PageError> {
-    let throttle_keys = [format!("code {name} {}", ctx.registrar().unwrap_or_default())];
-    let _permit = ctx.panel.memory.login_throttle.acquire(&throttle_keys).await.ok_or(PageError::Busy)?;
+    let throttle_key = format!("code {name} {}", ctx.registrar().unwrap_or_default());
+    let _permit = ctx.panel.memory.login_throttle.acquire(&throttle_key).await.ok_or(PageError::Busy)?;
     let stored = domain.unrevoked_authinfo(&ctx.view)?.filter(|set| set.is_valid_at(ctx.state_time()));
     let is_match = authinfo::matches(&ctx.panel.services.keys, stored.as_ref(), code);
     match stored {
         Some(stored) if is_match.map_err(PageError::internal)? => Ok(AuthProof::Matches(stored)),
         _ => {
-            ctx.panel.memory.login_throttle.record_failure(&throttle_keys);
+            ctx.panel.memory.login_throttle.record_failure(&throttle_key);
             Ok(AuthProof::Wrong)
         }
     }

@@ -14,10 +14,7 @@ use operations::{
     Mutation, RegistrarAddress, Secret, SetBillingProfile, SetRegistrarPassword, UpdateRegistrar,
     address_view, values::phone_number,
 };
-use registry::{
-    Feature,
-    registrar::{PostalAddress, Registrar, RegistrarProfile},
-};
+use registry::registrar::{PostalAddress, Registrar, RegistrarProfile};
 
 form! {
     struct ProfileForm(ctx, profile: &RegistrarProfile, address: Option<&PostalAddress>, registrar: &Registrar) {
@@ -55,12 +52,8 @@ form! {
         password: Password = "epp-password"
             => input("text").value(ctx.form.raw("password")).hint("epp-password-hint").required(),
         end_sessions: Checkbox = "epp-end-sessions"
-            => only_if(can_end_sessions(ctx)).values(is_end_sessions_checked(ctx).then_some("yes")),
+            => only_if(ctx.is_staff()).values(is_end_sessions_checked(ctx).then_some("yes")),
     }
-}
-
-pub fn can_end_sessions(ctx: &RequestContext) -> bool {
-    ctx.is_staff() && matches!(Feature::WritesCarryCredentials.is_on(&ctx.view), Ok(true))
 }
 
 /// Staff mostly replace a password that is lost or stolen, so the box is checked until they send the form without it.

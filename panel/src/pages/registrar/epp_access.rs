@@ -132,7 +132,7 @@ async fn page(ctx: &RequestContext, registrar: &Registrar) -> Page {
         false => "/access/password".into(),
     };
     let mut password = Form::review(ctx, action, with_reason("password", EppPasswordForm::fields(ctx)));
-    if !edit_forms::can_end_sessions(ctx) {
+    if !ctx.is_staff() {
         password = password.hint(ctx.t("epp-password-change-hint"));
     }
     object.form("password", ctx.t("epp-password"), String::new(), password);

@@ -16,10 +16,9 @@ use crate::{
 use data_encoding::BASE64URL_NOPAD;
 use operations::{FreezeRegistrar, Secret, UnfreezeRegistrar};
 use registry::{
-    Command, RegistrarId,
+    RegistrarId,
     auth::Permission,
-    engine::feature_level,
-    registrar::{self, Registrar, RegistrarFreeze, Suspension},
+    registrar::{self, Registrar, Suspension},
     view::paged_lists,
 };
 
@@ -32,10 +31,8 @@ form! {
 }
 
 fn may_freeze(ctx: &RequestContext) -> bool {
-    let command = Command::RegistrarFreeze(RegistrarFreeze { handle: String::new(), note: String::new() });
     let permission = if ctx.is_staff() { Permission::RegistrarManage } else { Permission::UserManage };
     ctx.has_permission(permission)
-        && feature_level::current(&ctx.view).is_ok_and(|level| level >= command.since())
 }
 
 /// Leads to the review of a freeze. `None`: the user can't order one.

@@ -11,7 +11,7 @@ use crate::{
     server::percent_encode,
 };
 use operations::{ApiErrorKind, SearchContacts, Workflow};
-use registry::{Refusal, auth::Permission, contact::ContactSearch};
+use registry::{auth::Permission, contact::ContactSearch};
 
 /// The most domains in a row.
 const DOMAINS_SHOWN: usize = 5;
@@ -47,7 +47,6 @@ pub async fn card(ctx: &RequestContext, text: &str) -> Result<Option<Card>, Page
                     None => result.partial.then(|| Line::from(ctx.t("search-people-more"))),
                 };
             }
-            Err(error) if matches!(error.refusal.as_deref(), Some(Refusal::LevelNeeded { .. })) => {}
             Err(error) if error.kind == ApiErrorKind::BadRequest => {}
             // without a leader there is no audit entry, but the rest of the search works
             Err(error) if matches!(error.kind, ApiErrorKind::Unavailable | ApiErrorKind::Unknown) => {

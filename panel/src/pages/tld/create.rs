@@ -7,11 +7,11 @@ use crate::{
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     request_context::RequestContext,
-    review::preview::{self, Dialog, with_reason},
+    review::preview,
 };
 use operations::{ContactModel, ContactType, CreateTld, Mutation, PolicyExample, SaveDraft};
 use registry::{
-    Command, Feature, Reply,
+    Command, Reply,
     contact::ContactRole,
     engine::feature_level,
     tld::{DRAFT_TITLE_MAX, DraftKey, Policy},
@@ -77,16 +77,7 @@ pub async fn create(ctx: RequestContext) -> PageResult {
     if loses_model || chosen.contacts_required.iter().any(|role| !request.contacts_required.contains(role)) {
         return Err(page.error_at("example", ctx.t("tld-example-has-contacts")));
     }
-    if Feature::NewTldDrafts.is_on(&ctx.view)? {
-        return save_draft(&ctx, request, input.reason, page).await;
-    }
-
-    let title = ctx.t_args("tld-create-title", &[("name", typed.into())]);
-    let mut dialog = Dialog::new(title, ctx.t("tld-create"), super::path(&name)).back("/new-tld");
-    if let Some(example) = request.example {
-        dialog = dialog.explain(ctx.t(&format!("tld-example-{example}-text")));
-    }
-    preview::propose(&ctx, with_reason(&ctx, request), dialog, Some(page)).await
+    save_draft(&ctx, request, input.reason, page).await
 }
 
 async fn save_draft(ctx: &RequestContext, request: CreateTld, title: String, form: Page) -> PageResult {

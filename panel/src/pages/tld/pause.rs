@@ -12,7 +12,7 @@ use crate::{
 };
 use operations::PauseTld;
 use registry::{
-    DomainName, Feature,
+    DomainName,
     auth::Permission,
     tld::{self, Tld},
 };
@@ -34,8 +34,7 @@ pub(super) fn banner(ctx: &RequestContext, tld: &Tld) -> Option<Banner> {
 pub(super) fn add_form(ctx: &RequestContext, object: &mut ObjectPage<'_>, name: &DomainName) {
     if ctx.is_staff() && ctx.has_permission(Permission::RulesDraft) {
         // The review names the inner TLDs that are left out, also if this fails.
-        let has_inner_tlds = Feature::InnerTldPauses.is_on(&ctx.view).unwrap_or(false)
-            && tld::inner(&ctx.view, name).is_ok_and(|inner| !inner.is_empty());
+        let has_inner_tlds = tld::inner(&ctx.view, name).is_ok_and(|inner| !inner.is_empty());
         let form = Form::review(ctx, format!("{}/pause", path(name)), PauseForm::fields(ctx, has_inner_tlds));
         object.form("pause", ctx.t("tld-pause"), ctx.t("tld-pause-text"), form);
     }
