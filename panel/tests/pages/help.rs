@@ -5,7 +5,6 @@ use crate::harness::{Harness, assert_has, assert_lacks};
 pub const MANUAL: panel::Manual = &[
     ("LICENSE", b"<script>terms</script>"),
     ("docs/SUMMARY.md", CONTENTS.as_bytes()),
-    ("docs/how-to/control-panel.md", b"# The control panel"),
     ("docs/how-to/guide.md", GUIDE.as_bytes()),
     ("docs/how-to/hostile.md", HOSTILE.as_bytes()),
     ("docs/images/page.png", b"picture"),
@@ -88,21 +87,6 @@ async fn a_guide_has_anchors_links_tables_and_images() {
         assert_eq!(file.headers["content-type"], media_type);
         assert_eq!(file.headers["x-content-type-options"], "nosniff");
     }
-}
-
-#[tokio::test]
-async fn the_address_of_a_merged_guide_leads_to_its_successor() {
-    let page = Harness::new().get("support", "/help/docs/how-to/migrate.md").await;
-    assert_eq!(page.headers["location"], "/help/docs/how-to/cut-over.md");
-}
-
-#[tokio::test]
-async fn a_section_that_has_moved_links_to_its_new_page() {
-    let page = Harness::new().get("support", "/help/docs/how-to/control-panel.md").await;
-    assert_has(
-        &page,
-        &[r#"id="pay-an-invoice"><a href="/help/docs/how-to/registrar-panel.md#pay-an-invoice">"#],
-    );
 }
 
 #[tokio::test]

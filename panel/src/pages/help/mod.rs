@@ -4,7 +4,6 @@
 
 mod contents;
 mod markdown;
-mod moved;
 
 use crate::{
     components::{Block, Line, Page},
@@ -36,9 +35,6 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         let all = String::from_utf8_lossy(find(CONTENTS).ok_or(PageError::NotFound)?);
         return Ok(page(&ctx, CONTENTS, &contents::for_reader(&all, ctx.is_staff())).into());
     };
-    if let Some(successor) = moved::successor(&path) {
-        return Ok(PageResponse::Redirect(successor));
-    }
 
     let bytes = find(&path).ok_or(PageError::NotFound)?;
     let media_type = match path.rsplit_once('.') {
@@ -56,9 +52,8 @@ pub async fn show(ctx: RequestContext) -> PageResult {
 
 fn page(ctx: &RequestContext, path: &str, source: &str) -> Page {
     let article = markdown::render(path, source);
-    let html = article.html + &moved::section_notes(path);
 
     // The article has its own heading, because that needs an anchor and is in English.
-    let page = Page::new("help", article.title).heading(Line::default()).block(Block::Article(html));
+    let page = Page::new("help", article.title).heading(Line::default()).block(Block::Article(article.html));
     if path == CONTENTS { page } else { page.breadcrumb(PATH, ctx.t("help-manual")) }
 }
