@@ -15,7 +15,10 @@ use registry::{
         seal::{Keys, SECRET_LEN},
     },
     domain::{DomainCreate, NameServers, SecDns},
-    engine::tables::{CONTACT, DOMAIN},
+    engine::{
+        feature_level::{self, LevelRaise},
+        tables::{CONTACT, DOMAIN},
+    },
     key_rotation::{AuthInfoUnset, KeyActivate, KeyPropose, KeyRetire, KeyRetired},
     registrar::{self, RegistrarCreate, RegistrarProfile},
     repository::{self, RepositoryCreate},
@@ -50,6 +53,7 @@ impl Fixture {
         let keys = Keys::new(&BTreeMap::from([(1, [1; SECRET_LEN]), (2, [2; SECRET_LEN])]));
         keys.seal_with(1).unwrap();
         let fixture = Fixture { standalone, clock, svtrids: SvTridGenerator::new(1, 7), keys };
+        fixture.run(Command::LevelRaise(LevelRaise { to: feature_level::NEWEST }));
         fixture.run(Command::RepositoryCreate(RepositoryCreate {
             name: "main".into(),
             roid_suffix: "TEST".into(),
