@@ -46,12 +46,6 @@ impl ListQuery {
         ListQuery { path, params, from: sent.non_empty("from"), skip, trail: sent.words("back") }
     }
 
-    /// Also takes the cursor from the parameter `name`, which older links use.
-    #[must_use]
-    pub fn or_cursor(self, name: &str, sent: &Params) -> ListQuery {
-        ListQuery { from: sent.non_empty(name).or(self.from), ..self }
-    }
-
     pub fn get(&self, name: &str) -> &str {
         self.params.get(name)
     }
@@ -198,8 +192,8 @@ mod tests {
     #[test]
     fn batches_lose_no_row() {
         for limit in [10, 25, 100] {
-            let sent = Params(vec![("after".into(), "5".into())]);
-            let mut query = ListQuery::new("/", &[], &sent).or_cursor("after", &sent);
+            let sent = Params(vec![("from".into(), "5".into())]);
+            let mut query = ListQuery::new("/", &[], &sent);
             let mut seen = Vec::new();
             while let Some(from) = &query.from {
                 let after: u32 = from.parse().unwrap();

@@ -162,7 +162,7 @@ async fn export(ctx: RequestContext, query: ListQuery) -> PageResult {
 
 pub async fn list(ctx: RequestContext) -> PageResult {
     let filters = [["q", "kind", "actor"].as_slice(), SELECTION.as_slice()].concat();
-    let query = ListQuery::new("/journal", &filters, &ctx.query).or_cursor("before", &ctx.query);
+    let query = ListQuery::new("/journal", &filters, &ctx.query);
     if ctx.query.get("as") == "csv" {
         return export(ctx, query).await;
     }

@@ -83,7 +83,7 @@ fn ended_transfer<'r>(row: &'r JournalRow, own: Option<&str>) -> Option<&'r Tran
 /// Past transfers, newest first. They are read from the journal.
 fn past_page(ctx: &RequestContext) -> Result<Page, PageError> {
     let own = ctx.registrar().map(|id| registrar::handle_of(&ctx.view, id)).transpose()?;
-    let query = ListQuery::new("/transfers", &["list"], &ctx.query).or_cursor("before", &ctx.query);
+    let query = ListQuery::new("/transfers", &["list"], &ctx.query);
 
     // A party either ends a transfer itself or gets a poll message of its end, so the row is among its own.
     let from = query.from.as_deref().and_then(journal::parse_key);

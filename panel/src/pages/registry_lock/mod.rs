@@ -84,7 +84,7 @@ pub async fn summary(ctx: &RequestContext, name: &DomainName) -> Result<Line, Pa
 }
 
 pub async fn list(ctx: RequestContext) -> PageResult {
-    let query = ListQuery::new("/locks", &[], &ctx.query).or_cursor("after", &ctx.query);
+    let query = ListQuery::new("/locks", &[], &ctx.query);
     let all = ListRegistryLocks { after: query.from.clone() }.run(&ctx.operation_context()?).await?;
     let has_more = all.len() == LOCKS_LISTED_MAX;
     let found = query.batch(all, has_more, |lock| lock.name.clone());

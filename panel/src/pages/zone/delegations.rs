@@ -70,7 +70,7 @@ async fn page(ctx: &RequestContext) -> Result<Page, PageError> {
         .subtitle(ctx.t("delegation-subtitle"))
         .block(Card::new("check", ctx.t("delegation-check-title")).section(check));
 
-    let query = ListQuery::new(PATH, &[], &ctx.query).or_cursor("after", &ctx.query);
+    let query = ListQuery::new(PATH, &[], &ctx.query);
     let request = ListDelegationFindings { registrar: None, after: query.from.clone() };
     let findings = request.run(&ctx.operation_context()?).await?;
     let found = query.batch(findings.domains, findings.next.is_some(), |domain| domain.name.clone());

@@ -30,7 +30,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         only if only == "all" || is_id => "all",
         _ => "refused",
     };
-    let mut query = ListQuery::new("/epp", &FILTERS, &ctx.query).or_cursor("before", &ctx.query);
+    let mut query = ListQuery::new("/epp", &FILTERS, &ctx.query);
     query.params.0.push(("only".into(), only.into()));
 
     let filter = filter::parse(&ctx, &query)?;
