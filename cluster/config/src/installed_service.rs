@@ -1,5 +1,5 @@
 //! Which files the package's service uses. A running node says so itself, in a file beside its shared socket. For one
-//! that is stopped, or of version 0.4.0, they follow from the service's settings.
+//! that is stopped, they follow from the service's settings.
 
 use crate::{
     ClusterFile, InitError,

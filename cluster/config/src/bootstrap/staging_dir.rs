@@ -87,9 +87,6 @@ pub(crate) fn write_new(path: &Path, bytes: &[u8], mode: u32) -> Result<(), Init
 
 /// Makes sure that a file has these bytes. The change is atomic and durable.
 pub(crate) fn replace_file(path: &Path, bytes: &[u8], mode: u32) -> Result<(), InitError> {
-    // A crash of 0.6.0 may have left its draft, which had another name.
-    let _ = fs::remove_file(path.with_added_extension("draft"));
-
     if crate::bounded_read::read_bytes(path).is_ok_and(|found| found == bytes) {
         return sync_unchanged(path);
     }
@@ -143,16 +140,6 @@ pub(crate) fn sync_unchanged(path: &Path) -> Result<(), InitError> {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn the_draft_of_an_earlier_release_is_removed() {
-        let dir = tempfile::tempdir().unwrap();
-        let draft = dir.path().join("members.toml.draft");
-        write_new(&draft, b"half", PUBLIC).unwrap();
-
-        replace_file(&dir.path().join("members.toml"), b"whole", PUBLIC).unwrap();
-        assert!(!draft.exists());
-    }
 
     #[test]
     fn a_failed_commit_takes_back_only_its_own_directories() {
