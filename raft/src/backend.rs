@@ -260,10 +260,8 @@ impl<C: TypeConfig, N: Network> Submission<'_, C, N> {
                 SubmitResponse::NotLeader => {}
                 SubmitResponse::Unknown => {
                     failed.may_be_in_log = true;
-                    // It may have been charged. Only a budget proves that the leader knows `SubmitCharged`.
-                    if self.inner.budgets.has_budget(&self.inner.node.store.view(), &request.by) {
-                        self.charge = Charge::Paid;
-                    }
+                    // It may have been charged.
+                    self.charge = Charge::Paid;
                 }
                 // These two undo the mapping in `propose`, which sends `Overload::Memory` as `Busy`.
                 SubmitResponse::Busy => failed.overload = Some(Overload::Memory),

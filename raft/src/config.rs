@@ -46,7 +46,6 @@ impl RaftConfig {
             enable_leader_restore: Some(false),
             // `fast_failover` elects a leader before the old one's lease ends, so a lease read could be stale.
             enable_local_lease_read: Some(false),
-            // This needs every leader to cap the commit index that it announces, and 0.4.0 doesn't.
             enable_relaxed_read: Some(false),
             ..Config::default()
         };

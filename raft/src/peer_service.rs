@@ -45,7 +45,7 @@ impl<C: TypeConfig, N: Network> PeerService for Cluster<C, N> {
                 self.inner.record_commit(&request);
                 self.inner.handle(from, request, bytes).await
             }
-            // After a plain refusal, the sender would take this node for an older release, and skip the comparison.
+            // After a plain refusal, a node of 0.9.0 would skip the comparison.
             Err(reason) if matches!(request, PeerRequest::LogSample { .. }) => {
                 encode_as_value(Err::<(), _>(reason))
             }

@@ -73,10 +73,6 @@ impl WriteBudgets {
         });
     }
 
-    pub(crate) fn has_budget(&self, view: &View, by: &Actor) -> bool {
-        by.registrar().is_some_and(|registrar| self.budget(view, registrar).is_some())
-    }
-
     /// `None` if there is no limit. A row that can't be read sets none: the command's rule reports it.
     fn budget(&self, view: &View, registrar: RegistrarId) -> Option<WriteBudget> {
         let budget =

@@ -132,7 +132,6 @@ async fn a_write_that_may_be_in_the_log_is_neither_refused_nor_charged_again() {
         assert!(is_decided(&outcome), "{outcome:?}");
         harness.take_attempts()[1]
     };
-    assert_ne!(kind_of_retry().await, SUBMIT_CHARGED, "a leader of 0.6.0 can't read it");
 
     harness.submit(&leader, Command::LevelRaise(LevelRaise { to: 7 })).await.unwrap();
     let settings =

@@ -1,7 +1,10 @@
-//! Snapshots and repairs over a connection that breaks, with an older release, and with a peer that lies.
+//! Snapshots and repairs over a connection that breaks, with plain parts, and with a peer that lies.
 
 use crate::support::{CallResult, Harness, Node};
-use flate2::{Compression, write::DeflateEncoder};
+use flate2::{
+    Compression,
+    write::{DeflateDecoder, DeflateEncoder},
+};
 use parking_lot::Mutex;
 use raft::{
     RaftRole::{Edge, Voter},
@@ -18,10 +21,10 @@ use tokio::{
 
 /// A request begins with its level and its kind. That of a part goes on with the transfer and the part's number, which
 /// have a byte each while they are small.
-const HAS_PART: u8 = 26;
+const PART: u8 = 10;
+const REPAIR_PART: u8 = 24;
 const COMPRESSED_PART: u8 = 27;
 const REPAIR_COMPRESSED_PART: u8 = 28;
-const UNKNOWN_KIND: u8 = 127;
 const WINDOW: u8 = 64;
 
 /// The rows fill ten parts, and a little of the eleventh.
@@ -112,7 +115,7 @@ async fn break_once(traffic: watch::Sender<Traffic>, from: u64, node: Node, requ
     let is_early = number < PARTS_BEFORE_CUT;
     let response = if is_repair || is_early { node.handle(from, request).await } else { Vec::new() };
     traffic.send_modify(|traffic| traffic.parts.extend([(number, sent + response.len())]));
-    // The first part of a repair goes alone, because its answer tells what the peer knows.
+    // The first part of a repair goes alone.
     if !is_repair || number > 0 {
         let mut changes = traffic.subscribe();
         let cut = async { changes.wait_for(is_cut).await.is_ok() };
@@ -141,28 +144,42 @@ async fn a_transfer_is_compressed_has_several_parts_in_flight_and_resumes() {
     }
 }
 
+fn deflate(bytes: &[u8]) -> Vec<u8> {
+    let mut encoder = DeflateEncoder::new(Vec::new(), Compression::fast());
+    encoder.write_all(bytes).unwrap();
+    encoder.finish().unwrap()
+}
+
+/// Turns each request for a compressed part into the second try of 0.9.0.
+async fn use_plain_parts(from: u64, node: Node, request: Vec<u8>) -> CallResult {
+    if request[1] == COMPRESSED_PART {
+        let (_, transfer, number, part): (u8, u64, u64, Vec<u8>) = codec::decode_record(&request).unwrap();
+        let mut decoder = DeflateDecoder::new(Vec::new());
+        decoder.write_all(&part).unwrap();
+        let plain = codec::encode_record(&(PART, transfer, number, decoder.finish().unwrap()));
+        return Ok(node.handle(from, plain).await);
+    }
+    if request[1] == REPAIR_COMPRESSED_PART {
+        let response = node.handle(from, codec::encode_record(&(REPAIR_PART, request[2]))).await;
+        let part: Result<Vec<u8>, String> = codec::decode_record(&response).unwrap();
+        let part = part.map(|part| if part.is_empty() { part } else { deflate(&part) });
+        return Ok(codec::encode_record(&part));
+    }
+    Ok(node.handle(from, request).await)
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_transfer_has_plain_parts_if_the_peer_knows_no_others() {
-    for (transfer, expected) in [(Transfer::Snapshot, HAS_PART), (Transfer::Repair, REPAIR_COMPRESSED_PART)] {
-        let mut harness = prepare(ROWS / 2).await;
-        let unknown = Arc::new(Mutex::new(Vec::new()));
-        let seen = unknown.clone();
-        harness.intercept_snapshots(move |from, node, mut request| {
-            if request[1] >= HAS_PART {
-                seen.lock().push(std::mem::replace(&mut request[1], UNKNOWN_KIND));
-            }
-            async move { Ok(node.handle(from, request).await) }
-        });
-        complete(&mut harness, transfer, ROWS / 2).await;
-        assert_eq!(unknown.lock().first(), Some(&expected));
+async fn a_peer_may_use_plain_parts() {
+    for transfer in [Transfer::Snapshot, Transfer::Repair] {
+        let mut harness = prepare(1).await;
+        harness.intercept_snapshots(use_plain_parts);
+        complete(&mut harness, transfer, 1).await;
     }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_part_that_unpacks_to_too_much_ends_its_transfer() {
-    let mut encoder = DeflateEncoder::new(Vec::new(), Compression::fast());
-    encoder.write_all(&vec![0; 2 << 20]).unwrap();
-    let bomb = encoder.finish().unwrap();
+    let bomb = deflate(&vec![0; 2 << 20]);
 
     let mut harness = prepare(1).await;
     let answers = Arc::new(Mutex::new(String::new()));

@@ -262,7 +262,7 @@ impl ClockMonitor {
         at: Duration,
     ) -> ClockState {
         let mut known = self.known.lock();
-        for &ClockSample { id, offset_ms, declines_to_lead, jumped, .. } in responses {
+        for &ClockSample { id, offset_ms, declines_to_lead, jumped } in responses {
             let offset_ms = (!known.moved_in_round).then_some(offset_ms);
             known.reports.insert(id, PeerReport { offset_ms, declines_to_lead, jumped, at });
         }
@@ -372,8 +372,6 @@ pub(crate) struct ClockSample {
     pub(crate) offset_ms: i64,
     /// It reports that it can't lead, or is drained.
     pub(crate) declines_to_lead: bool,
-    /// It can lead now, and its clock is known to be right.
-    pub(crate) may_lead: bool,
     /// Its clock jumped, and that has not been accepted.
     pub(crate) jumped: bool,
 }

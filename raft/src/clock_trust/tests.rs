@@ -11,7 +11,6 @@ fn samples(offsets: &[(u64, i64)]) -> Vec<ClockSample> {
             id: *id,
             offset_ms: *offset_ms,
             declines_to_lead: false,
-            may_lead: true,
             jumped: false,
         })
         .collect()

@@ -66,10 +66,6 @@ impl VoterReport {
 /// What came of a small probe.
 pub(crate) enum ProbeResult {
     Report(VoterReport),
-    /// The voter answered without a report, as releases up to 0.6 do.
-    NoReport {
-        may_lead: bool,
-    },
     Silent,
 }
 
@@ -78,7 +74,6 @@ pub(crate) struct VoterReports<C: TypeConfig>(Mutex<BTreeMap<u64, Link<C>>>);
 struct Link<C: TypeConfig> {
     /// `None` while the link is down.
     report: Option<VoterReport>,
-    is_working: bool,
     misses: u32,
     large_misses: u32,
     /// A bit for each of the last small probes, set if it was unanswered. The lowest is the newest.
@@ -89,14 +84,7 @@ struct Link<C: TypeConfig> {
 
 impl<C: TypeConfig> Link<C> {
     fn new() -> Link<C> {
-        Link {
-            report: None,
-            is_working: false,
-            misses: MISSES_MAX,
-            large_misses: 0,
-            history: u32::MAX,
-            outages: [None; 2],
-        }
+        Link { report: None, misses: MISSES_MAX, large_misses: 0, history: u32::MAX, outages: [None; 2] }
     }
 
     fn is_up(&self) -> bool {
@@ -119,14 +107,7 @@ impl<C: TypeConfig> Link<C> {
         match result {
             ProbeResult::Report(report) => {
                 self.misses = 0;
-                self.is_working = report.is_working;
                 self.report = Some(report);
-            }
-            ProbeResult::NoReport { may_lead } => {
-                self.misses = 0;
-                self.large_misses = 0;
-                self.is_working = may_lead;
-                self.report = None;
             }
             ProbeResult::Silent if self.is_up() => {
                 self.misses += 1;
@@ -184,7 +165,7 @@ impl<C: TypeConfig> VoterReports<C> {
 
     /// Those that answer, and say that they store and apply entries.
     pub(crate) fn working(&self) -> BTreeSet<u64> {
-        self.select(|link| link.is_working)
+        self.select(|link| link.report.as_ref().is_some_and(|report| report.is_working))
     }
 
     pub(crate) fn stuck_links(&self) -> BTreeSet<u64> {
@@ -211,14 +192,12 @@ impl<C: TypeConfig> VoterReports<C> {
         links.get(&id).and_then(|link| link.report.as_ref()).map_or(Duration::ZERO, VoterReport::sync)
     }
 
-    /// The slowest sync in the quickest majority, or among all that answer if they are fewer. A voter that reports none
-    /// is taken to be like this node, whose syncs take `own`.
+    /// The slowest sync in the quickest majority, or among all that answer if they are fewer. This node's syncs take `own`.
     pub(super) fn quorum_sync(&self, own: Duration) -> Duration {
         let own = own.min(SYNC_MAX);
         let links = self.0.lock();
-        let answering = links.values().filter(|link| link.is_up());
-        let mut syncs: Vec<Duration> =
-            answering.map(|link| link.report.as_ref().map_or(own, VoterReport::sync)).collect();
+        let reports = links.values().filter_map(|link| link.report.as_ref());
+        let mut syncs: Vec<Duration> = reports.map(VoterReport::sync).collect();
         syncs.push(own);
         syncs.sort_unstable();
 

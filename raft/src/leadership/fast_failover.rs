@@ -211,7 +211,7 @@ impl<C: TypeConfig, N: Network> FastFailover<C, N> {
         }
     }
 
-    /// Asks the other voters. One that doesn't answer, or runs a release without this request, is left out.
+    /// Asks the other voters. One that doesn't answer is left out.
     async fn is_chosen(&self, leader: Vote) -> bool {
         let request = &PeerRequest::LeaderGone { leader };
         let ask = |(id, address): (u64, NodeInfo)| async move {

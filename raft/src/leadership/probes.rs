@@ -123,15 +123,9 @@ async fn probe_voters<C: TypeConfig, N: Network>(own: &Node<C, N>, voters: &[u64
     let mut results = BTreeMap::new();
     for (id, time, report) in join_all(asked).await {
         samples.extend(time);
-        let result = match (report, time) {
-            (None, _) => continue,
-            (Some(Ok(report)), _) => ProbeResult::Report(report),
-            (Some(Err(PeerCallError::Refused(_))), Some(ClockSample { may_lead, .. })) => {
-                ProbeResult::NoReport { may_lead }
-            }
-            (Some(Err(_)), _) => ProbeResult::Silent,
-        };
-        results.insert(id, result);
+        if let Some(report) = report {
+            results.insert(id, report.map_or(ProbeResult::Silent, ProbeResult::Report));
+        }
     }
     own.measured.voters.record_round(results);
     samples
@@ -142,25 +136,20 @@ async fn ask_for_time<C: TypeConfig, N: Network>(own: &Node<C, N>, id: u64) -> O
     let reply: TimeReply = own.call(id, &PeerRequest::Time, RESPONSE_TIMEOUT).await.ok()?;
     let middle = before.plus_ms((own.wall_clock().0 - before.0) / 2);
     let offset_ms = ahead_ms(reply.at, middle);
-    let TimeReply { declines_to_lead, may_lead, jumped, .. } = reply;
-    Some(ClockSample { id, offset_ms, declines_to_lead, may_lead, jumped })
+    let TimeReply { declines_to_lead, jumped, .. } = reply;
+    Some(ClockSample { id, offset_ms, declines_to_lead, jumped })
 }
 
 /// Completes a voter's sample with what decides whether it is a witness.
 async fn ask_for_steadiness<C: TypeConfig, N: Network>(own: &Node<C, N>, sample: ClockSample) -> VoterClock {
-    let ClockSample { id, offset_ms, may_lead, jumped, .. } = sample;
+    let ClockSample { id, offset_ms, jumped, .. } = sample;
     // It can't be one, and a leader with a wrong clock should hand over without another round trip.
     if jumped || offset_ms.abs() > SKEW_MAX_MS {
         return VoterClock { id, offset_ms, steady_for: None };
     }
 
-    let steady_for = match own.call::<Option<u64>>(id, &PeerRequest::ClockSteady, RESPONSE_TIMEOUT).await {
-        Ok(steady_ms) => steady_ms.map(Duration::from_millis),
-        // 0.7.0 lacks this request. It may lead only with a trusted clock, and accepts no jump without the operator.
-        Err(PeerCallError::Refused(_)) => may_lead.then_some(Duration::MAX),
-        Err(_) => None,
-    };
-    VoterClock { id, offset_ms, steady_for }
+    let steady_ms = own.call::<Option<u64>>(id, &PeerRequest::ClockSteady, RESPONSE_TIMEOUT).await;
+    VoterClock { id, offset_ms, steady_for: steady_ms.ok().flatten().map(Duration::from_millis) }
 }
 
 async fn ask_for_report<C: TypeConfig, N: Network>(

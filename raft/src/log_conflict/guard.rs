@@ -178,8 +178,8 @@ impl<C: TypeConfig> ConflictGuard<C> {
     /// `last` is the last entry in the snapshot.
     pub(crate) fn check_snapshot(&self, leader: Leader, last: Option<LogId>) -> Result<(), ConflictError> {
         let Some(last) = last else { return Ok(()) };
-        // A later snapshot no longer shows the conflict, and a leader of 0.7.0 compares no logs. But a copy can share
-        // its term with the leader that wrote this log.
+        // A later snapshot no longer shows the conflict. But a copy can share its term
+        // with the leader that wrote this log.
         let was_refused = self.state().as_ref().is_some_and(|state| {
             state.evidence.leader == leader && state.evidence.committed.leader_id != leader
         });

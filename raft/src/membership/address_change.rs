@@ -203,11 +203,10 @@ impl<C: TypeConfig, N: Network> Members<C, N> {
             // One process answers at both, as when a name replaces an IP address.
             Ok(Some(claimed)) if claimed == new => Ok(()),
             // If the machine is gone, the silent connection is closed before the next announcement.
-            Ok(_) | Err(PeerCallError::Lost(_)) => {
+            Ok(_) | Err(PeerCallError::Lost(_) | PeerCallError::Refused(_)) => {
                 Err(MembershipError::AddressInUse { id, at: old.to_owned() })
             }
-            // Nobody is there, or it runs 0.7.0 and can't say.
-            Err(_) => Ok(()),
+            Err(PeerCallError::Unreachable(_) | PeerCallError::ConnectionRefused(_)) => Ok(()),
         }
     }
 
@@ -216,8 +215,6 @@ impl<C: TypeConfig, N: Network> Members<C, N> {
         match self.claim_at(TrafficClass::Probe, id, new).await {
             Ok(Some(claimed)) if claimed == new => Ok(()),
             Ok(_) => Err(MembershipError::AddressInUse { id, at }),
-            // It runs 0.7.0. The handshake has shown who it is.
-            Err(PeerCallError::Refused(_)) => Ok(()),
             Err(error) => Err(MembershipError::AddressUnreachable { by: self.node.id, at, error }),
         }
     }

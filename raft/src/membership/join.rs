@@ -199,7 +199,7 @@ impl<C: TypeConfig, N: Network> JoinAttempt<'_, C, N> {
         hellos.retain(|id, _| voters.contains_key(id));
         members.bootstrap.introduce(voters, term);
 
-        // A leader of 0.7.0 can promote a node that has no entry. No leader can admit it again without its vote.
+        // A stored membership of 0.7.0 can have a voter without any entry. No leader can admit it again without its vote.
         if self.request.role == RaftRole::Voter
             && is_own_log_listed(members.node.id, self.request.incarnation, &hellos)?
         {

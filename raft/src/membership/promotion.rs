@@ -16,7 +16,7 @@ use crate::{
     type_config::TypeConfig,
 };
 use openraft::{ChangeMembers, type_config::TypeConfigExt};
-use registry::cluster::quorum::{NoQuorum, QuorumObstacle, VoterChange, VoterDisk, VoterFacts};
+use registry::cluster::quorum::{NoQuorum, QuorumObstacle, VoterChange, VoterDisk};
 use std::{collections::BTreeSet, sync::Arc, time::Duration};
 
 /// A slower answer would say too little about the clock.
@@ -30,8 +30,7 @@ impl<C: TypeConfig, N: Network> Members<C, N> {
             return JoinResponse::Later(error.to_string());
         }
 
-        // The newest membership is the entry that added it, or a later one. A node of 0.7.0 with an empty log takes
-        // entries only after `Learning`, so this case can't have a response with a reason.
+        // The newest membership is the entry that added it, or a later one.
         let (membership_index, _) = self.node.membership();
         let has_stored_membership = self.node.leader_state.matched(id) >= membership_index;
         if !has_stored_membership || self.node.is_lagging(id) {
@@ -90,8 +89,7 @@ impl<C: TypeConfig, N: Network> Members<C, N> {
 
         let mut facts = match report {
             Ok(report) => voter_facts::reported(&report),
-            // Releases up to 0.6 don't know the probe.
-            Err(PeerCallError::Refused(_)) => VoterFacts::default(),
+            Err(PeerCallError::Refused(_)) => return Err(QuorumObstacle::Silent(id).into()),
             Err(_) => return Err(QuorumObstacle::LinkStuck(node.id, id).into()),
         };
         facts.clock_offset_ms = Some(ahead_ms(time.at, middle));

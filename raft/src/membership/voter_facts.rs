@@ -67,18 +67,14 @@ pub(super) fn probed<C: TypeConfig, N: Network>(
     eligibility: &Eligibility<C, N>,
 ) -> Quorum {
     let voters = BTreeSet::from_iter(node.voters());
-    let reports = node.measured.voters.reports();
     let offsets = eligibility.clocks.offsets();
     let overdue = eligibility.health().overdue;
 
     let mut answering = BTreeMap::from([(node.id, own(node, eligibility))]);
-    for id in node.measured.voters.answering() {
-        let mut facts = VoterFacts::default();
-        if let Some(report) = reports.get(&id) {
-            facts = reported(report);
-            facts.silent_links = &(&voters - &report.answering) | &report.lossy_links;
-            facts.silent_links.remove(&id);
-        }
+    for (id, report) in node.measured.voters.reports() {
+        let mut facts = reported(&report);
+        facts.silent_links = &(&voters - &report.answering) | &report.lossy_links;
+        facts.silent_links.remove(&id);
         facts.clock_offset_ms = offsets.get(&id).copied();
         facts.overdue_ms = overdue.get(&id).map_or(0, |time| time.as_millis() as u64);
         answering.insert(id, facts);

@@ -1,8 +1,8 @@
 //! The messages between nodes, encoded as records of `storage::codec`.
 //!
 //! Nodes of neighbouring releases talk to each other, so a message never changes. A new one goes to the end of
-//! [`PeerRequest`], with a response of its own. An older node refuses what it doesn't know, and the sender must go on
-//! without a response.
+//! [`PeerRequest`], with a response of its own. The last release refuses what it doesn't know. But any node may refuse
+//! any request, so a refusal never passes a check.
 
 use crate::{
     apply::state_machine::replication_meta,
@@ -17,7 +17,7 @@ use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use std::collections::BTreeMap;
 use storage::{StateHeader, StorageError, codec};
 
-/// Size of a plain part of a snapshot in bytes. No part in a request is longer.
+/// The longest part of a snapshot in a request, in bytes.
 pub(crate) const PART_BYTES: usize = 1 << 20;
 /// The most characters kept of a peer's error message.
 const MESSAGE_MAX: usize = 300;
@@ -110,7 +110,7 @@ pub(crate) enum PeerRequest<C: TypeConfig> {
     DigestOffset {
         index: u64,
     },
-    /// Asks whether a part of a snapshot has arrived. A node that answers this takes compressed parts.
+    /// Asks whether a part of a snapshot has arrived.
     SnapshotHasPart {
         transfer: u64,
         number: u64,
@@ -142,7 +142,7 @@ pub(crate) enum PeerRequest<C: TypeConfig> {
     StepAside {
         leader: Vote,
     },
-    /// A `Submit` that has been charged to its registrar's budget. It is sent only if there is such a budget.
+    /// A `Submit` that is not to be charged to its registrar's budget again.
     SubmitCharged {
         command: Box<Request>,
         sent: Timestamp,
@@ -150,7 +150,7 @@ pub(crate) enum PeerRequest<C: TypeConfig> {
     /// Asks for how many milliseconds the node's clock has been trusted without moving, if it is trusted.
     ClockSteady,
     /// Asks for a sample of the committed log, to compare it with that of the sender, which has these indexes. Errors
-    /// come as a value, so only an older node refuses it.
+    /// come as a value.
     LogSample {
         committed: u64,
         applied: u64,
@@ -310,8 +310,7 @@ pub(crate) enum SubmitResponse {
     Unknown,
     /// Not proposed: the leader has too many proposals.
     TooManyProposals,
-    /// Not proposed, but charged to its registrar's budget: send it as `SubmitCharged` after this time. Budgets need
-    /// feature level 7, so older nodes get neither this nor the next.
+    /// Not proposed, but charged to its registrar's budget: send it as `SubmitCharged` after this time.
     Delayed {
         wait_ms: u64,
     },
@@ -386,7 +385,6 @@ mod tests {
         assert!(text.chars().count() == MESSAGE_MAX + 1 && !text.contains(char::is_control), "{text}");
     }
 
-    /// Older releases send and expect a plain string.
     #[test]
     fn a_remote_error_is_encoded_as_its_message() {
         let sent = encode(&Err::<u64, _>(RemoteError::new("no")));

@@ -1,7 +1,6 @@
 //! Cuts the stream of a snapshot into parts and joins them again, for catching up and for repairs.
 //!
 //! Parts are numbered, and each is compressed by itself. So many can be in flight, and a lost one can be sent again.
-//! Releases up to 0.4 know only plain parts, which go one at a time and only once.
 
 use crate::{deadlines::RATE_MIN, network::PeerCallError, type_config::TypeConfig};
 use flate2::{Compression, bufread::DeflateDecoder, write::DeflateEncoder};
@@ -46,6 +45,7 @@ pub enum DiskWorkMode {
 /// The form of a transfer's parts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Encoding {
+    /// One at a time, and only once. A node of 0.9.0 changes to these if its first request of a transfer is refused.
     Plain,
     /// RFC 1951, without a checksum: the stream has its own.
     Deflate,
@@ -120,16 +120,14 @@ pub(crate) struct OutgoingParts<C: TypeConfig> {
 }
 
 impl<C: TypeConfig> OutgoingParts<C> {
-    /// Begins to read. A plain part has `plain_bytes`.
+    /// Begins to read.
     pub(crate) fn start(
         source: Arc<Snapshot>,
         permit: SnapshotPermit,
         work: DiskWorkMode,
         encoding: Encoding,
-        plain_bytes: usize,
     ) -> OutgoingParts<C> {
-        let size = if encoding == Encoding::Plain { plain_bytes } else { UNPACKED_BYTES };
-        OutgoingParts::new(read_parts(source, permit, work, encoding, size), encoding)
+        OutgoingParts::new(read_parts(source, permit, work, encoding), encoding)
     }
 
     fn new(queue: mpsc::Receiver<io::Result<Part>>, encoding: Encoding) -> OutgoingParts<C> {
@@ -191,13 +189,12 @@ fn read_parts(
     permit: SnapshotPermit,
     work: DiskWorkMode,
     encoding: Encoding,
-    size: usize,
 ) -> mpsc::Receiver<io::Result<Part>> {
     match work {
         DiskWorkMode::Threads => {
             let (queue, parts) = mpsc::channel(PARTS_AHEAD);
             let errors = queue.clone();
-            let mut writer = PartWriter { part: Vec::with_capacity(size), size, encoding, queue };
+            let mut writer = PartWriter { part: Vec::with_capacity(UNPACKED_BYTES), encoding, queue };
             let writing = move || {
                 let written = source.write_with_permit(permit, &mut writer).map_err(io::Error::other);
                 if let Err(error) = written.and_then(|()| writer.send()) {
@@ -214,8 +211,8 @@ fn read_parts(
             let mut all = Vec::new();
             let written = source.write_with_permit(permit, &mut all).map_err(io::Error::other);
 
-            let (queue, parts) = mpsc::channel(all.len() / size + 2);
-            for part in all.chunks(size) {
+            let (queue, parts) = mpsc::channel(all.len() / UNPACKED_BYTES + 2);
+            for part in all.chunks(UNPACKED_BYTES) {
                 drop(
                     queue.try_send(encoding.encode(part).map(|encoded| Part { encoded, length: part.len() })),
                 );
@@ -231,7 +228,6 @@ fn read_parts(
 /// Collects bytes into parts. Waits when the network is slower.
 struct PartWriter {
     part: Vec<u8>,
-    size: usize,
     encoding: Encoding,
     queue: mpsc::Sender<io::Result<Part>>,
 }
@@ -249,9 +245,9 @@ impl PartWriter {
 
 impl Write for PartWriter {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        let taken = bytes.len().min(self.size - self.part.len());
+        let taken = bytes.len().min(UNPACKED_BYTES - self.part.len());
         self.part.extend_from_slice(&bytes[..taken]);
-        if self.part.len() == self.size {
+        if self.part.len() == UNPACKED_BYTES {
             self.send()?;
         }
         Ok(taken)

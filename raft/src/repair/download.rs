@@ -21,7 +21,9 @@ use crate::{
     peer::{
         self,
         messages::PeerRequest,
-        snapshot_parts::{Encoding, PART_TIMEOUT, PartReader, RESUME_TIMEOUT, ReceivedPart, wait_to_retry},
+        snapshot_parts::{
+            Encoding, PART_TIMEOUT, PartReader, RESUME_TIMEOUT, ReceivedPart, WINDOW, wait_to_retry,
+        },
     },
     replication::log_comparison::decode_sample,
     type_config::{LiveConfig, LogId, NodeInfo, Vote},
@@ -94,28 +96,18 @@ impl<N: Network> Peer<N> {
             self.net.call(self.id, &self.node, TrafficClass::Forward, request, OFFER_TIMEOUT).await?;
         let sample = decode_sample(&response)?;
 
-        if let Some(sample) = &sample
-            && own.compare(sample)? == LogRelation::Conflict
-        {
+        if own.compare(&sample)? == LogRelation::Conflict {
             return Err(RepairError::LogConflict);
         }
         // Without its journal, this node can't check a peer that has purged the entry.
-        if evidence.is_some() && !sample.is_some_and(|sample| sample.has_requested_entry()) {
+        if evidence.is_some() && !sample.has_requested_entry() {
             return Err(RepairError::LogConflict);
         }
         Ok(())
     }
 
-    /// Asks for a compressed part until it has arrived, and for a plain one once.
-    async fn part(
-        self: Arc<Self>,
-        transfer: u64,
-        number: u64,
-        encoding: Encoding,
-    ) -> Result<ByteBuf, RepairError> {
-        if encoding == Encoding::Plain {
-            return self.call(PeerRequest::RepairPart { transfer }, PART_TIMEOUT).await;
-        }
+    /// Asks for a part until it has arrived.
+    async fn part(self: Arc<Self>, transfer: u64, number: u64) -> Result<ByteBuf, RepairError> {
         let mut until = None;
         loop {
             match self.call(PeerRequest::RepairCompressedPart { transfer, number }, PART_TIMEOUT).await {
@@ -173,7 +165,6 @@ impl<N: Network> StateDownload<N> {
             peer: Arc::new(self.peer),
             transfer,
             runtime: Handle::current(),
-            encoding: Encoding::Deflate,
             in_flight: VecDeque::new(),
             received: 0,
             bytes: 0,
@@ -232,7 +223,6 @@ struct IncomingParts<N> {
     peer: Arc<Peer<N>>,
     transfer: u64,
     runtime: Handle,
-    encoding: Encoding,
     in_flight: VecDeque<JoinHandle<Result<ByteBuf, RepairError>>>,
     received: u64,
     bytes: usize,
@@ -241,31 +231,24 @@ struct IncomingParts<N> {
 impl<N: Network> IncomingParts<N> {
     /// Blocks until the next part is here. `None` after the last.
     fn receive(&mut self) -> io::Result<Option<ReceivedPart>> {
-        // The first request goes alone: a peer that refuses it may know only plain parts.
-        let window = if self.received == 0 { 1 } else { self.encoding.window() };
+        // The first request goes alone: a peer that has cancelled the transfer would refuse them all.
+        let window = if self.received == 0 { 1 } else { WINDOW };
         while self.in_flight.len() < window {
             let number = self.received + self.in_flight.len() as u64;
-            let request = self.peer.clone().part(self.transfer, number, self.encoding);
+            let request = self.peer.clone().part(self.transfer, number);
             self.in_flight.push_back(self.runtime.spawn(request));
         }
 
         let Some(oldest) = self.in_flight.pop_front() else { return Ok(None) };
-        let part = match self.runtime.block_on(oldest).map_err(io::Error::other)? {
-            Err(RepairError::Call(PeerCallError::Refused(_)))
-                if self.received == 0 && self.encoding == Encoding::Deflate =>
-            {
-                self.encoding = Encoding::Plain;
-                return self.receive();
-            }
-            other => other.map_err(io::Error::other)?.into_vec(),
-        };
+        let response = self.runtime.block_on(oldest).map_err(io::Error::other)?;
+        let part = response.map_err(io::Error::other)?.into_vec();
 
         self.received += 1;
         self.bytes += part.len();
         if self.bytes % PROGRESS_BYTES < part.len() {
             tracing::info!(from = self.peer.id, received_mib = self.bytes >> 20, "fetching the state");
         }
-        Ok((!part.is_empty()).then_some((self.encoding, part)))
+        Ok((!part.is_empty()).then_some((Encoding::Deflate, part)))
     }
 }
 

@@ -22,8 +22,6 @@ use std::{
 use storage::{Snapshot, SnapshotError, SnapshotPermit, StateHeader};
 use tokio::sync::Mutex;
 
-/// A plain part must fit in a response, which is shorter than a request.
-const RESPONSE_BYTES: usize = 512 << 10;
 /// How long a standby or an edge must wait after its last transfer.
 const LEARNER_PAUSE: Duration = Duration::from_secs(60);
 /// The same if it got none, or had to make way. Each request costs the cluster a checkpoint.
@@ -194,7 +192,7 @@ impl<C: TypeConfig, N: Network> RepairSource<C, N> {
     async fn read(&self, open: &mut Transfer<C>, number: Option<u64>) -> Result<Vec<u8>, SourceError> {
         let encoding = if number.is_some() { Encoding::Deflate } else { Encoding::Plain };
         if let Some((snapshot, permit)) = open.offered.take() {
-            open.parts = Some(OutgoingParts::start(snapshot, permit, self.work, encoding, RESPONSE_BYTES));
+            open.parts = Some(OutgoingParts::start(snapshot, permit, self.work, encoding));
         }
         let parts = open.parts.as_mut().filter(|parts| parts.encoding == encoding);
         let parts = parts.ok_or(SourceError::Cancelled)?;

@@ -51,8 +51,6 @@ use storage::codec;
 const APPEND_TIMEOUT: Duration = Duration::from_secs(2);
 /// Pause before a peer that did not answer is tried again.
 const BACKOFF: Duration = Duration::from_millis(200);
-/// How long a peer that has refused a pipelined append gets plain ones. It may be upgraded meanwhile.
-const PLAIN_PERIOD: Duration = Duration::from_secs(10);
 /// How long a peer may hold up the purge of the log. One that is slower than the writes would fill the disk.
 const PURGE_DELAY_MAX: Duration = Duration::from_secs(60);
 
@@ -81,11 +79,7 @@ impl<C: TypeConfig, N: Network> RaftNetworkFactory<C> for PeerClientFactory<C, N
             pacing: self.pacing.clone(),
             work: self.work,
             sends_heartbeats: false,
-            appends: Mutex::new(AppendState {
-                acknowledged: None,
-                plain_until: None,
-                holds_purge_since: None,
-            }),
+            appends: Mutex::new(AppendState { acknowledged: None, holds_purge_since: None }),
             is_logged: AtomicBool::new(false),
         }
     }
@@ -113,21 +107,7 @@ pub(crate) struct PeerClient<C: TypeConfig, N> {
 struct AppendState<C: TypeConfig> {
     /// The highest index that the peer has acknowledged to this client.
     acknowledged: Option<u64>,
-    /// Set while the peer counts as a release up to 0.5, which lets appends overtake each other. Until this
-    /// time it gets plain appends. Then a pipelined one is tried, and an answer to that clears the field.
-    plain_until: Option<InstantOf<C>>,
     holds_purge_since: Option<InstantOf<C>>,
-}
-
-impl<C: TypeConfig> AppendState<C> {
-    /// Stays true after the plain period, until the peer has answered a pipelined append.
-    fn is_old_release(&self) -> bool {
-        self.plain_until.is_some()
-    }
-
-    fn is_in_plain_period(&self) -> bool {
-        self.plain_until.is_some_and(|until| C::now() < until)
-    }
 }
 
 /// An append whose response is not validated yet.
@@ -169,26 +149,13 @@ impl<C: TypeConfig, N: Network> AppendSender<C> for PeerClient<C, N> {
 
         let may_be_large = append.entries.iter().any(long_work::may_be_large);
         let level = min_level(&append.entries);
-        let is_plain = self.appends.lock().is_in_plain_period();
-        let request = if is_plain {
-            PeerRequest::Append(append)
-        } else {
-            PeerRequest::PipelinedAppend { append, has_predecessor }
-        };
+        let request = PeerRequest::PipelinedAppend { append, has_predecessor };
         let bytes = long_work::run(may_be_large, || codec::encode_record_from(level, &request));
         let size_bytes = bytes.len();
 
-        // Only an append without a predecessor may be sent again as a plain one. Any other could overtake its
-        // predecessor, and a current release refuses it too if the predecessor does not arrive.
-        let fallback = match request {
-            PeerRequest::PipelinedAppend { append, has_predecessor: false } => Some(append),
-            _ => None,
-        };
-
         let call = async move {
             let response = match self.ensure_continues_log(sent.vote, TrafficClass::Entries).await {
-                Ok(()) if is_plain => self.send_plain(TrafficClass::Entries, bytes).await,
-                Ok(()) => self.send_pipelined(bytes, fallback).await,
+                Ok(()) => self.send_append(TrafficClass::Entries, bytes).await,
                 Err(error) => Err(error),
             };
             // A leader that was rolled back with its memory has compared the logs before they forked.
@@ -203,10 +170,6 @@ impl<C: TypeConfig, N: Network> AppendSender<C> for PeerClient<C, N> {
             AnsweredAppend { sent, has_predecessor, response }
         };
         (size_bytes, call)
-    }
-
-    fn can_pipeline(&self) -> bool {
-        !self.appends.lock().is_old_release()
     }
 }
 
@@ -270,36 +233,13 @@ impl<C: TypeConfig, N: Network> PeerClient<C, N> {
         SentAppend::new(append)
     }
 
-    async fn send_plain(
+    async fn send_append<T: DeserializeOwned>(
         &self,
         lane: TrafficClass,
         request: Vec<u8>,
-    ) -> Result<HintedResponse, PeerCallError> {
+    ) -> Result<T, PeerCallError> {
         self.ensure_not_aside()?;
-        Ok(HintedResponse { response: self.call_on(lane, request, self.sync_timeout()).await?, hint: None })
-    }
-
-    /// If the peer refuses the request but takes `fallback` as a plain append, it runs an older release.
-    async fn send_pipelined(
-        &self,
-        request: Vec<u8>,
-        fallback: Option<AppendEntriesRequest<C>>,
-    ) -> Result<HintedResponse, PeerCallError> {
-        self.ensure_not_aside()?;
-        let result = self.call_on(TrafficClass::Entries, request, self.sync_timeout()).await;
-        match (result, fallback) {
-            (Ok(response), _) => {
-                self.appends.lock().plain_until = None;
-                Ok(response)
-            }
-            (Err(PeerCallError::Refused(_)), Some(append)) => {
-                let request = peer::messages::encode(&PeerRequest::Append(append));
-                let response = self.send_plain(TrafficClass::Entries, request).await?;
-                self.appends.lock().plain_until = Some(C::now() + PLAIN_PERIOD);
-                Ok(response)
-            }
-            (Err(error), _) => Err(error),
-        }
+        self.call_on(lane, request, self.sync_timeout()).await
     }
 
     async fn heartbeat(&self, append: AppendEntriesRequest<C>) -> Result<AppendResult<C>, RPCError<C>> {
@@ -312,7 +252,8 @@ impl<C: TypeConfig, N: Network> PeerClient<C, N> {
 
         let sent = self.announce(&append);
         let request = peer::messages::encode(&PeerRequest::Append(append));
-        let response = self.send_plain(TrafficClass::Raft, request).await;
+        let response = self.send_append(TrafficClass::Raft, request).await;
+        let response = response.map(|response| HintedResponse { response, hint: None });
         self.validate(AnsweredAppend { sent, has_predecessor: false, response }).await
     }
 

@@ -18,13 +18,10 @@ use std::{collections::BTreeMap, io, sync::Arc, time::Duration};
 
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// Decodes the response to [`PeerRequest::LogSample`]. `None` if the peer doesn't know the request.
-pub(crate) fn decode_sample(response: &[u8]) -> Result<Option<LogSample>, PeerCallError> {
-    match peer::messages::call_result::<Result<LogSample, RemoteError>>(response) {
-        Ok(Ok(sample)) => Ok(Some(sample)),
-        Ok(Err(refusal)) => Err(PeerCallError::Refused(peer::messages::sanitize(refusal).0)),
-        Err(_) => Ok(None),
-    }
+/// Decodes the response to [`PeerRequest::LogSample`].
+pub(crate) fn decode_sample(response: &[u8]) -> Result<LogSample, PeerCallError> {
+    let sample: Result<LogSample, RemoteError> = peer::messages::call_result(response)?;
+    sample.map_err(|refusal| PeerCallError::Refused(peer::messages::sanitize(refusal).0))
 }
 
 pub(crate) struct LogComparisons<C: TypeConfig, N> {
@@ -64,10 +61,7 @@ impl<C: TypeConfig, N: Network> LogComparisons<C, N> {
         let request = PeerRequest::<C>::LogSample { committed: own.index(), applied: own.applied() };
         let response =
             self.net.call(id, node, lane, peer::messages::encode(&request), RESPONSE_TIMEOUT).await?;
-        let relation = match decode_sample(&response)? {
-            Some(sample) => own.compare(&sample).map_err(unreadable)?,
-            None => LogRelation::Includes,
-        };
+        let relation = own.compare(&decode_sample(&response)?).map_err(unreadable)?;
 
         let before = self.results.lock().insert(id, (vote.leader_id, relation));
         if relation == LogRelation::Conflict && before.is_none_or(|(_, before)| before != relation) {

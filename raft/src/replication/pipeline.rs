@@ -32,9 +32,6 @@ pub(crate) trait AppendSender<C: TypeConfig>: Sync {
         append: AppendEntriesRequest<C>,
         has_predecessor: bool,
     ) -> (usize, impl Future<Output = Self::Response> + Send);
-
-    /// Whether the peer is known to handle appends in order.
-    fn can_pipeline(&self) -> bool;
 }
 
 /// What is in flight, the oldest first.
@@ -51,11 +48,11 @@ struct InFlight<C: TypeConfig> {
 }
 
 impl<C: TypeConfig> Window<C> {
-    fn has_room(&self, can_pipeline: bool) -> bool {
+    fn has_room(&self) -> bool {
         if self.appends.is_empty() {
             return true;
         }
-        if !can_pipeline || !self.has_response {
+        if !self.has_response {
             return false;
         }
 
@@ -108,7 +105,7 @@ where
     /// Sends appends until the oldest one has its response. `None` when the requests have ended and all are answered.
     async fn next_response(&mut self) -> Option<Call::Output> {
         loop {
-            let may_send = !self.requests.is_done() && self.window.has_room(self.sender.can_pipeline());
+            let may_send = !self.requests.is_done() && self.window.has_room();
             let pause_until = self.window.pause_until();
             let requests = &mut self.requests;
             let next_request = async move {
@@ -153,7 +150,6 @@ mod tests {
     struct Peer {
         round_trip_ms: u64,
         bytes: usize,
-        is_old: bool,
         in_flight: AtomicUsize,
     }
 
@@ -175,22 +171,14 @@ mod tests {
                 (index, in_flight)
             })
         }
-
-        fn can_pipeline(&self) -> bool {
-            !self.is_old
-        }
     }
 
     #[tokio::test(start_paused = true)]
     async fn distant_peers_get_a_window_of_appends_and_responses_stay_in_order() {
-        for (round_trip_ms, bytes, is_old, expected) in [
-            (600, 1 << 20, false, 4),
-            (600, 6 << 20, false, 1),
-            (5_000, 1, false, WINDOW_APPENDS),
-            (600, 1, true, 1),
-            (1, 1, false, 1),
-        ] {
-            let peer = Peer { round_trip_ms, bytes, is_old, ..Peer::default() };
+        for (round_trip_ms, bytes, expected) in
+            [(600, 1 << 20, 4), (600, 6 << 20, 1), (5_000, 1, WINDOW_APPENDS), (1, 1, 1)]
+        {
+            let peer = Peer { round_trip_ms, bytes, ..Peer::default() };
             let requests = stream::iter(0..600).map(|prev| request(prev, prev + 1, 0));
             let (indexes, in_flight): (Vec<u64>, Vec<usize>) = pipeline(&peer, requests).unzip().await;
             assert_eq!(indexes, Vec::from_iter(1..=600));

@@ -10,10 +10,10 @@ use crate::{
     network::{Network, PeerCallError, RemoteError, TrafficClass},
     peer::{
         self,
-        messages::{PART_BYTES, PeerRequest, SnapshotOffer},
+        messages::{PeerRequest, SnapshotOffer},
         snapshot_parts::{
             DiskWorkMode, Encoding, OutgoingParts, PART_TIMEOUT, PARTS_AHEAD, PartReader, RESUME_TIMEOUT,
-            RETRY_PAUSE, ReceivedPart, wait_to_retry,
+            RETRY_PAUSE, ReceivedPart, WINDOW, wait_to_retry,
         },
         snapshot_tracker::SnapshotSender,
         tracker::LeaderState,
@@ -117,13 +117,7 @@ impl<C: TypeConfig, N: Network> OutgoingSnapshot<'_, C, N> {
         source: Arc<storage::Snapshot>,
         permit: storage::SnapshotPermit,
     ) -> Result<SnapshotResponse<C>, StreamingError<C>> {
-        // The peer has just accepted the transfer. So if it refuses this, it doesn't know the request.
-        let encoding = match self.has_part(transfer, 0).await {
-            Ok(_) => Encoding::Deflate,
-            Err(PeerCallError::Refused(_)) => Encoding::Plain,
-            Err(error) => return Err(streaming_error(error)),
-        };
-        let parts = OutgoingParts::start(source, permit, self.work, encoding, PART_BYTES);
+        let parts = OutgoingParts::start(source, permit, self.work, Encoding::Deflate);
         let count = self.send_parts(transfer, parts).await?;
 
         let response = self.end(transfer).await.map_err(streaming_error::<C>)?;
@@ -134,23 +128,22 @@ impl<C: TypeConfig, N: Network> OutgoingSnapshot<'_, C, N> {
             StreamingError::Unreachable(Unreachable::from_string(reason))
         })?;
 
-        tracing::info!(to = self.id, index, parts = count, ?encoding, "the peer has installed the snapshot");
+        tracing::info!(to = self.id, index, parts = count, "the peer has installed the snapshot");
         Ok(response)
     }
 
     /// Returns the number of parts. The window begins at the oldest part without an acknowledgement, which bounds what
     /// the receiver must put in order.
     async fn send_parts(&self, transfer: u64, mut parts: OutgoingParts<C>) -> Result<u64, StreamingError<C>> {
-        let encoding = parts.encoding;
         let mut in_flight = FuturesOrdered::new();
         let mut is_read = false;
 
         while !is_read || !in_flight.is_empty() {
-            let has_room = !is_read && in_flight.len() < encoding.window();
+            let has_room = !is_read && in_flight.len() < WINDOW;
             tokio::select! {
                 biased;
                 part = parts.next(|| self.leader_state.announced()), if has_room => match part {
-                    Ok(Some(bytes)) => in_flight.push_back(self.send_part(transfer, parts.count - 1, encoding, bytes)),
+                    Ok(Some(bytes)) => in_flight.push_back(self.send_part(transfer, parts.count - 1, bytes)),
                     Ok(None) => is_read = true,
                     Err(error) => return Err(StreamingError::Unreachable(Unreachable::new(&error))),
                 },
@@ -173,18 +166,8 @@ impl<C: TypeConfig, N: Network> OutgoingSnapshot<'_, C, N> {
         Ok(parts.count)
     }
 
-    /// Sends a compressed part until it has arrived, and a plain one once.
-    async fn send_part(
-        &self,
-        transfer: u64,
-        number: u64,
-        encoding: Encoding,
-        bytes: Vec<u8>,
-    ) -> Result<(), PeerCallError> {
-        if encoding == Encoding::Plain {
-            return self.call(&PeerRequest::SnapshotPart { transfer, number, bytes }, PART_TIMEOUT).await;
-        }
-
+    /// Sends a part until it has arrived.
+    async fn send_part(&self, transfer: u64, number: u64, bytes: Vec<u8>) -> Result<(), PeerCallError> {
         let request = PeerRequest::SnapshotCompressedPart { transfer, number, bytes };
         while let Err(mut error) = self.call::<()>(&request, PART_TIMEOUT).await {
             // From now, because the part may have waited behind the others for minutes.

@@ -368,8 +368,8 @@ fn a_snapshot_whose_sender_falls_silent_is_dropped() {
                 return Err("nothing is purged".into());
             }
         }
-        // the announcement and the question about compression get through, but none of the parts
-        world.lock().network.snapshot_calls_left = Some(2);
+        // the announcement gets through, but none of the parts
+        world.lock().network.snapshot_calls_left = Some(1);
         world.boot(away);
         let node = wait_until(world, away, |_| world.lock().network.withheld.is_some()).await?;
         let Some((sender, part)) = world.lock().network.withheld.clone() else {

@@ -11,10 +11,7 @@ use super::{
 };
 use openraft::type_config::TypeConfigExt;
 use raft::TimingProfile;
-use registry::{
-    Actor, Backend, Command, Freshness, Outcome, Reply,
-    engine::feature_level::{FIRST, NEWEST},
-};
+use registry::{Actor, Backend, Command, Freshness, Outcome, Reply};
 use std::{sync::Arc, time::Duration};
 use storage::Read;
 
@@ -320,29 +317,6 @@ fn planned_restarts_cause_only_the_handover() {
         });
         assert_eq!(elections.await, 1);
         assert_eq!(world.lock().fast_failovers(), 0);
-    });
-}
-
-#[test]
-fn a_follower_of_an_older_release_leaves_it_to_the_election_timeout() {
-    simulate(11, async |world: &Arc<World>| {
-        let restart_with = async |id, reads| {
-            world.install(id, reads);
-            world.kill(id);
-            world.boot(id);
-            settle().await;
-        };
-        let (_, [old, _]) = roles(world);
-        restart_with(old, FIRST).await;
-        let (gap, _) = fail_over(world, World::kill).await;
-        assert!(gap > LEASE && gap < 3 * LEASE, "{gap:?}");
-        assert_eq!(world.lock().fast_failovers(), 0);
-        // the leader's own release doesn't matter
-        world.leader().unwrap().transfer_leader(old).await.unwrap();
-        settle().await;
-        world.install(old, NEWEST);
-        let (gap, elections) = fail_over(world, World::kill).await;
-        assert!(gap < SHORT_GAP && elections == 1, "{gap:?}, {elections} elections");
     });
 }
 

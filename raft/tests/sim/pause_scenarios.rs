@@ -8,6 +8,7 @@ use super::{
     run_in_shape,
     shared_run_state::{NODES, Shape, VOTERS, World},
     simulated_machine::Node,
+    simulated_network::CLOCK_STEADY,
 };
 use openraft::type_config::TypeConfigExt;
 use raft::ClockState;
@@ -135,6 +136,21 @@ fn a_silent_or_restarted_voter_is_no_witness() {
         set_clocks(world, &NODES, 0).await;
         assert_agree(world, &[1, 2]);
         ensure_done(create(world, "second.example").await, "a write after the step was undone")
+    });
+}
+
+#[test]
+fn a_voter_that_refuses_the_question_is_no_witness() {
+    simulate(THREE_VOTERS, async |world: &Arc<World>| {
+        world.kill(3);
+        world.lock().network.refused_kinds.insert((2, CLOCK_STEADY));
+        pause(world, &[1], SHORT).await;
+        assert_jumped(world, &[1]);
+
+        world.lock().network.refused_kinds.clear();
+        Sim::sleep(MOMENT).await;
+        assert_agree(world, &[1]);
+        Ok(())
     });
 }
 

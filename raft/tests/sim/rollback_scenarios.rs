@@ -9,6 +9,7 @@ use super::{
     run_in_shape,
     shared_run_state::{Shape, VOTERS, World},
     simulated_machine::{Machine, Node},
+    simulated_network::LOG_SAMPLE,
 };
 use raft::RaftRole;
 use registry::{
@@ -195,10 +196,29 @@ fn an_edge_keeps_its_log_when_the_only_voter_is_rolled_back() {
 fn a_node_checks_the_appends_of_a_leader_that_compares_no_logs() {
     for new in [branch(2, 1), branch(2, 20), branch(1, 1)] {
         simulate(VOTER_AND_EDGE, async |world: &Arc<World>| {
-            world.lock().network.refuses_log_samples = true;
+            world.lock().network.has_empty_log_samples = true;
             roll_back(world, branch(1, 12), new).await;
         });
     }
+}
+
+#[test]
+fn a_node_that_refuses_the_comparison_of_logs_gets_no_entries() {
+    simulate(VOTER_AND_EDGE, async |world: &Arc<World>| {
+        write(world).await;
+        wait_until_current(world, EDGE).await;
+        world.kill(1);
+        sleep_ms(100).await;
+        let kept = data(world, EDGE);
+
+        world.lock().network.refused_kinds.insert((EDGE, LOG_SAMPLE));
+        play(world, &[1], branch(1, 1)).await;
+        sleep_ms(2_000).await;
+        assert_eq!(data(world, EDGE), kept);
+
+        world.lock().network.refused_kinds.clear();
+        wait_until_current(world, EDGE).await;
+    });
 }
 
 #[test]

@@ -8,7 +8,6 @@ use super::{
 };
 use openraft::type_config::TypeConfigExt;
 use raft::network::PeerService;
-use registry::engine::feature_level::FIRST;
 use std::{
     collections::{BTreeMap, BTreeSet},
     time::Duration,
@@ -54,11 +53,6 @@ impl Shape {
 impl Inner {
     pub fn fast_failovers(&self) -> u64 {
         self.machines.values().map(Machine::fast_failovers).sum()
-    }
-
-    /// Whether a node runs a release without fast failover.
-    pub fn runs_old_release(&self, id: u64) -> bool {
-        self.machines[&id].running.as_ref().is_some_and(|running| running.release.reads == FIRST)
     }
 
     pub fn refuses(&self, from: u64, to: u64) -> bool {

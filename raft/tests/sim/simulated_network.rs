@@ -25,12 +25,10 @@ const HUNG_POLL_INTERVAL: Duration = Duration::from_millis(40);
 /// The second byte of a request, after the version, is its kind.
 const APPEND: u8 = 0;
 const VOTE: u8 = 1;
-const LEADER_GONE: u8 = 21;
-const SNAPSHOT_HAS_PART: u8 = 26;
-const PIPELINED_APPEND: u8 = 29;
-const PROBE: u8 = 30;
-const STEP_ASIDE: u8 = 31;
-const LOG_SAMPLE: u8 = 34;
+pub const PROBE: u8 = 30;
+pub const CLOCK_STEADY: u8 = 33;
+pub const LOG_SAMPLE: u8 = 34;
+pub const ADDRESS: u8 = 36;
 const UNKNOWN_KIND: u8 = 127;
 
 pub struct NetworkFaults {
@@ -58,8 +56,10 @@ pub struct NetworkFaults {
     pub lies: u64,
     /// Messages to these nodes arrive in another world, as those of a clone do in production.
     pub foreign_nodes: BTreeMap<u64, Arc<World>>,
-    /// Leaders can compare no logs, and so act like those of 0.7.0.
-    pub refuses_log_samples: bool,
+    /// Each node refuses this kind of request: (node, kind).
+    pub refused_kinds: BTreeSet<(u64, u8)>,
+    /// Leaders find no conflict, like one that has compared the logs before they forked.
+    pub has_empty_log_samples: bool,
 }
 
 impl Default for NetworkFaults {
@@ -79,7 +79,8 @@ impl Default for NetworkFaults {
             liar: None,
             lies: 0,
             foreign_nodes: BTreeMap::new(),
-            refuses_log_samples: false,
+            refused_kinds: BTreeSet::new(),
+            has_empty_log_samples: false,
         }
     }
 }
@@ -204,15 +205,12 @@ impl SimNet {
         }
 
         let connection = self.world.lock().connect((from, self.life), to);
-        if matches!(
-            request.get(1),
-            Some(&(LEADER_GONE | SNAPSHOT_HAS_PART | PIPELINED_APPEND | PROBE | STEP_ASIDE | LOG_SAMPLE))
-        ) && self.world.lock().runs_old_release(to)
-        {
+        if self.world.lock().network.refused_kinds.contains(&(to, request[1])) {
             request[1] = UNKNOWN_KIND;
         }
-        if request.get(1) == Some(&LOG_SAMPLE) && self.world.lock().network.refuses_log_samples {
-            request[1] = UNKNOWN_KIND;
+        if request[1] == LOG_SAMPLE && self.world.lock().network.has_empty_log_samples {
+            let sample = Ok::<_, String>((None::<()>, None::<()>, None::<()>));
+            return Ok(storage::codec::encode_record(&Ok::<_, String>(sample)));
         }
         let answering = group.spawn(async move { node.handle(from, request).await });
         let response = answering.await.map_err(|_| PeerCallError::Lost("the peer went away".into()))?;

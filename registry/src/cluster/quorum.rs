@@ -1,7 +1,7 @@
 //! Answers one question: after a change, would the voters elect a leader and commit?
 //!
 //! Promotions, removals, replacements and `can-stop` all ask [`Quorum::check`]. It is a function of what the nodes have
-//! reported, and no part of the replicated rules. A fact that an older release doesn't report keeps its default, which is
+//! reported, and no part of the replicated rules. A fact that a node has not reported keeps its default, which is
 //! never an obstacle.
 
 use std::{

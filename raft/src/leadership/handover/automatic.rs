@@ -118,19 +118,16 @@ impl<C: TypeConfig> AutomaticHandover<C> {
     ) -> Vec<Candidate> {
         let node = &own.node;
         let flapping = node.measured.voters.flapping_links();
-        let declining = own.clocks.declining_voters();
 
         let mut candidates = Vec::new();
-        for id in node.measured.voters.answering() {
-            // A voter of an older release reports nothing, and is taken to be as well connected as this one.
-            let report = reports.get(&id);
+        for (&id, report) in reports {
             candidates.push(Candidate {
                 id,
-                is_working: report.is_none_or(|report| report.is_working),
-                is_fit: report.is_none_or(|report| report.is_fit),
+                is_working: report.is_working,
+                is_fit: report.is_fit,
                 is_flapping: flapping.contains(&id),
-                is_drained: report.map_or(declining.contains(&id), |report| report.is_drained),
-                served: connectivity.served_by(if report.is_some() { id } else { node.id }),
+                is_drained: report.is_drained,
+                served: connectivity.served_by(id),
                 matched: node.matched(id),
                 attempts: self.attempts.get(&id).map_or(0, |(count, _)| *count),
             });

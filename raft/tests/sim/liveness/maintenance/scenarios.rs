@@ -1,7 +1,11 @@
 //! One explicit run for each protection, because any change gives the random runs other steps.
 
 use super::{operator::Operator, play, shape};
-use crate::{failover_scenarios::sleep_ms, liveness::faults::Fault};
+use crate::{
+    failover_scenarios::sleep_ms,
+    liveness::faults::Fault,
+    simulated_network::{ADDRESS, PROBE},
+};
 use raft::{RaftRole, TimingProfile, network::PeerService};
 use std::time::Duration;
 use storage::codec;
@@ -47,6 +51,19 @@ fn a_newcomer_stays_a_learner_until_its_clock_disk_and_links_work() {
             assert!(status.matched[&id] > 0 && !status.voters.contains(&id), "{fault:?}: {status:?}");
         });
     }
+}
+
+#[test]
+fn a_newcomer_that_refuses_the_probe_stays_a_learner() {
+    simulate(1, async |operator: &mut Operator<'_>| {
+        let id = operator.allocate(RaftRole::Voter).await.unwrap();
+        operator.world.lock().network.refused_kinds.insert((id, PROBE));
+        operator.boot(id);
+        assert!(!operator.wait(5_000, || operator.has_joined(id)).await);
+
+        operator.world.lock().network.refused_kinds.clear();
+        operator.expect("the newcomer votes", || operator.has_joined(id)).await;
+    });
 }
 
 #[test]
@@ -205,5 +222,26 @@ fn a_copy_is_refused_but_one_process_may_answer_at_two_addresses() {
         let former = operator.configure(2, "name:1");
         world.lock().deployment.aliases.insert(former);
         operator.boot(2);
+    });
+}
+
+#[test]
+fn a_member_that_refuses_to_name_its_address_does_not_move() {
+    simulate(3, async |operator: &mut Operator<'_>| {
+        let world = operator.world;
+        let id = followers(operator)[0];
+        let leader = operator.leader().unwrap();
+        world.lock().network.refused_kinds.insert((id, ADDRESS));
+        let response = send(operator, id, leader.id(), codec::encode_record(&(MOVED, "new:1"))).await;
+        assert!(response.contains("another process"), "at the old address: {response}");
+
+        world.kill(id);
+        operator.configure(id, "new:1");
+        operator.boot(id);
+        let has_moved = || leader.address_of(id).unwrap() == "new:1";
+        assert!(!operator.wait(5_000, has_moved).await);
+
+        world.lock().network.refused_kinds.clear();
+        operator.expect("the node moves", has_moved).await;
     });
 }
