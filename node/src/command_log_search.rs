@@ -1,24 +1,17 @@
 //! Searches the EPP command logs of all nodes.
 
 use crate::consensus::RaftNode;
-use command_log::{CommandLog, CommandPage, CommandRecord, CommandSearch, Gap, GapCause, LegacySearch};
+use command_log::{CommandLog, CommandPage, CommandSearch, Gap, GapCause};
 use futures_util::future::join_all;
-use raft::{AppRequestError, RaftRole};
+use raft::RaftRole;
 use registry::Backend;
 use std::{collections::BTreeSet, time::Duration};
-use storage::codec;
 
-/// The first byte of a command log query from version 0.2. Other requests begin with a version.
-pub const COMMAND_LOG_REQUEST: u8 = 0xAC;
-/// The same query, answered in JSON, to which later versions can add fields.
-pub const COMMAND_LOG_JSON_REQUEST: u8 = 0xB8;
-/// A search by arrival, from version 0.7. Both it and its answer are JSON.
+/// The first byte of a search. The rest and its answer are JSON.
 pub const COMMAND_SEARCH_REQUEST: u8 = 0xC4;
 /// How long a node may take to search its files and respond. A call's deadline grows only with its request, so this
 /// allows 1.5 s for the disk, 4 s for the response at the lowest rate, and four round trips of 600 ms.
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(8);
-/// How long a node of 0.6.0 may take for all the queries of one page. It can need about ten, one after the other.
-const LEGACY_TIMEOUT: Duration = Duration::from_secs(60);
 /// Largest response between nodes, in bytes. Older commands come with the next page.
 const RESPONSE_BYTES_MAX: usize = 60 << 10;
 const REMOVAL_POLL_INTERVAL: Duration = Duration::from_secs(1);
@@ -95,23 +88,8 @@ async fn search_own(
 async fn search_peer(cluster: &RaftNode, node: u64, search: &CommandSearch) -> Option<CommandPage> {
     let mut request = vec![COMMAND_SEARCH_REQUEST];
     serde_json::to_writer(&mut request, search).ok()?;
-    let reply = cluster.request(node, request, RESPONSE_TIMEOUT).await;
-    if matches!(reply, Err(AppRequestError::Remote(_))) {
-        // A node of 0.6.0 refuses the request.
-        return tokio::time::timeout(LEGACY_TIMEOUT, search_legacy_peer(cluster, node, search)).await.ok()?;
-    }
-    serde_json::from_slice(&reply.ok()?).ok()
-}
-
-async fn search_legacy_peer(cluster: &RaftNode, node: u64, search: &CommandSearch) -> Option<CommandPage> {
-    let mut legacy = LegacySearch::new(node, search);
-    loop {
-        let request = [&[COMMAND_LOG_JSON_REQUEST], &*codec::encode_record(&legacy.query())].concat();
-        let reply = cluster.request(node, request, RESPONSE_TIMEOUT).await.ok()?;
-        if let Some(page) = legacy.receive(&serde_json::from_slice(&reply).ok()?) {
-            return Some(page);
-        }
-    }
+    let reply = cluster.request(node, request, RESPONSE_TIMEOUT).await.ok()?;
+    serde_json::from_slice(&reply).ok()
 }
 
 /// Handles another node's search. `node` is this one.
@@ -122,7 +100,7 @@ pub async fn handle_request(
 ) -> Result<Vec<u8>, SearchError> {
     let json = request.get(1..).unwrap_or_default();
     let search: CommandSearch = serde_json::from_slice(json).map_err(|_| SearchError::MalformedQuery)?;
-    // The caller would take an error for the refusal of an older node, and search again.
+    // After an error, a node of 0.9.0 would try another request in vain.
     let mut page = search_own(command_log, node, search.clone()).await.unwrap_or_else(|_| unavailable(node));
     loop {
         let reply = serde_json::to_vec(&page).map_err(std::io::Error::from)?;
@@ -131,34 +109,6 @@ pub async fn handle_request(
         }
         let fitting = page.records.len() * RESPONSE_BYTES_MAX / reply.len();
         page.cut(&search, fitting);
-    }
-}
-
-/// Handles the query of a node of 0.6.0 or earlier.
-pub async fn handle_legacy_request(
-    command_log: Option<CommandLog>,
-    request: &[u8],
-) -> Result<Vec<u8>, SearchError> {
-    let query = request
-        .get(1..)
-        .and_then(|query| codec::decode_record(query).ok())
-        .ok_or(SearchError::MalformedQuery)?;
-    let command_log = command_log.ok_or(SearchError::NoLog)?;
-    let mut found = net::blocking(move || command_log.search_legacy(query)).await??;
-    let is_old = request.first() == Some(&COMMAND_LOG_REQUEST);
-    if is_old {
-        found.records.iter_mut().for_each(CommandRecord::clear_newer_fields);
-    }
-    loop {
-        let reply = match is_old {
-            true => codec::encode_record(&found),
-            false => serde_json::to_vec(&found).map_err(std::io::Error::from)?,
-        };
-        if reply.len() <= RESPONSE_BYTES_MAX || found.records.is_empty() {
-            return Ok(reply);
-        }
-        found.records.truncate(found.records.len() / 2);
-        found.is_partial = true;
     }
 }
 

@@ -16,8 +16,6 @@ words::words! {
     pub enum GapCause {
         /// The node didn't answer, or can't read its log.
         Unavailable = "unavailable",
-        /// The node runs 0.6.0 or earlier, and can search only a part of its log.
-        OldVersion = "old_version",
         /// The disk was too slow, or failed.
         Dropped = "dropped",
         /// Deleted early, to make room.

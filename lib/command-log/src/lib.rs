@@ -7,7 +7,6 @@
 
 mod gap;
 mod index;
-mod legacy;
 mod log;
 mod mask_personal_data;
 mod page;
@@ -20,7 +19,6 @@ mod tests;
 mod writer;
 
 pub use gap::{Gap, GapCause};
-pub use legacy::{CommandMatches, CommandQuery, LegacySearch};
 pub use log::CommandLog;
 pub use mask_personal_data::{login_client, mask_frame, mask_response};
 pub use page::{CommandPage, Position};
@@ -82,12 +80,11 @@ impl CommandRecord {
         self.at.saturating_sub_unsigned(self.ms)
     }
 
-    pub fn is_refused(&self) -> bool {
-        self.code >= 2000
+    fn position(&self) -> Position {
+        Position { at: self.arrived(), svtrid: self.svtrid.clone() }
     }
 
-    /// Empties the fields that version 0.2 lacks. They are then left out, so the record has the bytes that it reads.
-    pub fn clear_newer_fields(&mut self) {
-        (self.response, self.address, self.certificate) = Default::default();
+    pub fn is_refused(&self) -> bool {
+        self.code >= 2000
     }
 }

@@ -1,7 +1,7 @@
 //! The handle that sessions append to, and the thread that writes for them.
 
 use crate::{
-    CommandMatches, CommandPage, CommandQuery, CommandRecord, CommandSearch, DailyCount, RetentionLimits,
+    CommandPage, CommandRecord, CommandSearch, DailyCount, RetentionLimits,
     gap::Losses,
     index,
     partition::Partition,
@@ -172,13 +172,5 @@ impl CommandLog {
         let mut page = search::run(&self.shared.dir, node, search, READ_MAX)?;
         page.gaps.extend(self.shared.losses.lock().gaps(node, search));
         Ok(page)
-    }
-
-    /// Like [`CommandLog::search`], for a node of 0.6.0 or earlier.
-    pub fn search_legacy(&self, query: CommandQuery) -> io::Result<CommandMatches> {
-        self.wait_for_writer()?;
-        // Its reply has no gaps, so this node's number doesn't matter.
-        let page = search::run(&self.shared.dir, 0, &query.into(), READ_MAX)?;
-        Ok(CommandMatches { records: page.records, is_partial: page.next.is_some() })
     }
 }

@@ -87,14 +87,14 @@ impl CommandPage {
     /// Sorts the records, and leaves to the next page those beyond `next` or beyond the first `rows`, at least one.
     pub fn cut(&mut self, search: &CommandSearch, rows: usize) {
         if let Some(next) = &self.next {
-            self.records.retain(|record| search.position(record) >= *next);
+            self.records.retain(|record| record.position() >= *next);
         }
-        self.records.sort_by_cached_key(|record| Reverse(search.position(record)));
+        self.records.sort_by_cached_key(|record| Reverse(record.position()));
 
         let rows = rows.max(1);
         if self.records.len() > rows {
             self.records.truncate(rows);
-            self.next = self.records.last().map(|last| search.position(last));
+            self.next = self.records.last().map(CommandRecord::position);
         }
     }
 }

@@ -41,19 +41,11 @@ pub struct CommandSearch {
     pub rows: usize,
     /// Whether to include the frames.
     pub frames: bool,
-    /// Whether the time of the answer counts instead of the arrival, as nodes of 0.6.0 expect.
-    #[serde(skip)]
-    pub is_by_answer: bool,
 }
 
 impl CommandSearch {
     pub(crate) fn page_rows(&self) -> usize {
         self.rows.clamp(1, ROWS_MAX)
-    }
-
-    pub(crate) fn position(&self, record: &CommandRecord) -> Position {
-        let at = if self.is_by_answer { record.at } else { record.arrived() };
-        Position { at, svtrid: record.svtrid.clone() }
     }
 
     /// Whether a position comes after the cursor, in the order of the search.
@@ -104,7 +96,7 @@ impl CommandSearch {
                 || record.refusal == *word
                 || record.code.to_string() == *word
         };
-        let position = self.position(record);
+        let position = record.position();
         self.registrar.is_none_or(|id| record.registrar == id)
             && self.svtrid.as_ref().is_none_or(|svtrid| record.svtrid == *svtrid)
             && (!self.refused || record.is_refused())

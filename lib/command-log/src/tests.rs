@@ -315,50 +315,6 @@ fn deletes_the_oldest_files() {
 }
 
 #[test]
-fn an_old_node_gets_its_matches_by_the_time_of_the_answer() {
-    let slow = |at| CommandRecord { ms: 10, ..record(at, 3, "a.test", 1000) };
-    let (_dir, log) = log_with(small_files(), [slow(20), record(21, 3, "a.test", 1000), slow(22), slow(23)]);
-    let found =
-        log.search_legacy(CommandQuery { before: Some(23), most: 2, ..CommandQuery::default() }).unwrap();
-    assert_eq!((times(&found.records), found.is_partial), (vec![22, 21], true));
-}
-
-/// A page from a node of 0.6.0 that can read its newest `reach` records.
-fn page_of_old_node(stored: &[CommandRecord], reach: usize, search: &CommandSearch) -> CommandPage {
-    let mut legacy = LegacySearch::new(2, search);
-    for _ in 0..12 {
-        let query = legacy.query();
-        let read = stored.iter().rev().take(reach);
-        let matches = read.filter(|record| query.before.is_none_or(|before| record.at < before));
-        let records: Vec<_> = matches.take(query.most).cloned().collect();
-        let is_partial = records.len() == query.most || reach < stored.len();
-        if let Some(page) = legacy.receive(&CommandMatches { records, is_partial }) {
-            return page;
-        }
-    }
-    panic!("too many queries for one page");
-}
-
-#[test]
-fn an_old_node_is_searched_by_arrival_and_what_it_cannot_reach_is_a_gap() {
-    let stored = traffic(&mut Rng::new(seed()), 2, 3000);
-    let find_in = |reach, since, until| {
-        follow(CommandSearch { rows: 100, ..period(since, until) }, |it| page_of_old_node(&stored, reach, it))
-    };
-    let gap = Gap::unbounded(2, GapCause::OldVersion);
-
-    let recent = find_in(1500, 1700, 1900);
-    assert_eq!(recent.records, by_arrival(stored.clone(), 1700, 1900));
-    assert!(recent.gaps.is_empty());
-
-    let beyond_reach = find_in(500, 1000, 1100);
-    assert!(beyond_reach.records.is_empty() && beyond_reach.gaps == [gap]);
-
-    let in_a_flood = find_in(3000, 1000, 1100);
-    assert!(in_a_flood.records.len() > 200 && in_a_flood.gaps.contains(&gap));
-}
-
-#[test]
 fn a_search_finds_a_record_that_still_waits_for_the_writer() {
     let (_dir, log) = log_with(RetentionLimits::default(), []);
     log.append(record(1, 3, "a.example", 1000));

@@ -2,7 +2,7 @@
 
 use crate::{
     certificates::ChallengeExchange,
-    command_log_search::{self, COMMAND_LOG_JSON_REQUEST, COMMAND_LOG_REQUEST, COMMAND_SEARCH_REQUEST},
+    command_log_search::{self, COMMAND_SEARCH_REQUEST},
     doctor::{OBSERVATION_REQUEST, Observer},
     drills::{DRILL_REQUEST, DrillRunner},
     epp_connections::{self, EPP_SESSIONS_REQUEST},
@@ -56,9 +56,6 @@ pub fn register_handler(
             match request.first() {
                 Some(&EPP_SESSIONS_REQUEST) => {
                     Ok(epp_connections::handle_request(&epp_sessions, node, &request))
-                }
-                Some(&(COMMAND_LOG_REQUEST | COMMAND_LOG_JSON_REQUEST)) => {
-                    Ok(command_log_search::handle_legacy_request(command_log, &request).await?)
                 }
                 Some(&COMMAND_SEARCH_REQUEST) => {
                     Ok(command_log_search::handle_request(command_log, node, &request).await?)

@@ -121,7 +121,6 @@ impl SearchEppLog {
             before: cursor.into_iter().chain(end).min(),
             rows: self.limit.unwrap_or(LIMIT_DEFAULT),
             frames: self.frames,
-            is_by_answer: false,
         })
     }
 }
@@ -187,7 +186,7 @@ pub struct LoggedCommand {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct EppLogGap {
     pub node: u64,
-    /// `unavailable`, `old_version`, `dropped`, `deleted`, `refused_logins`, `damaged` or `removed`.
+    /// `unavailable`, `dropped`, `deleted`, `refused_logins`, `damaged` or `removed`.
     pub cause: Open<GapCause>,
     /// The first and the last arrival that may be missing, if known.
     pub since: Option<DateTime>,
@@ -233,7 +232,6 @@ fn gap_view(gap: Gap) -> EppLogGap {
     let until = instant(gap.until.unwrap_or_default());
     let message = match cause {
         GapCause::Unavailable => format!("Node {node} couldn't be searched, so its commands are missing."),
-        GapCause::OldVersion => format!("Node {node} can search only part of its log until it is upgraded."),
         GapCause::Dropped => {
             format!("Node {node} couldn't record {dropped} of the commands from {since} to {until}.")
         }

@@ -25,7 +25,6 @@ epp-first-name-hint = Eine Abfrage mehrerer Namen wird nur über ihren ersten Na
 epp-searched-to = Zurück bis { $time } UTC durchsucht.
 epp-time-unreadable = „{ $text }“ ist nicht lesbar. Geben Sie eine Zeit in UTC ein, etwa 2027-03-01 14:02.
 epp-gap-unavailable = Knoten { $node } konnte nicht durchsucht werden, daher fehlen seine Befehle.
-epp-gap-old-version = Knoten { $node } kann bis zu seinem Upgrade nur einen Teil seines Logs durchsuchen.
 epp-gap-dropped = Knoten { $node } konnte { $count } der Befehle von { $since } bis { $until } UTC nicht aufzeichnen.
 epp-gap-damaged = Das Log von Knoten { $node } ist beschädigt, daher können Befehle fehlen oder falsch sein.
 epp-gap-removed = Knoten { $node } wurde entfernt, daher fehlen seine Befehle bis { $until } UTC.

@@ -25,7 +25,6 @@ epp-first-name-hint = A check of several names is found only by its first name.
 epp-searched-to = Searched back to { $time } UTC.
 epp-time-unreadable = We couldn’t read “{ $text }”. Enter a time in UTC, such as 2027-03-01 14:02.
 epp-gap-unavailable = Node { $node } couldn’t be searched, so its commands are missing.
-epp-gap-old-version = Node { $node } can search only part of its log until it is upgraded.
 epp-gap-dropped = Node { $node } couldn’t record { $count } of the commands from { $since } to { $until } UTC.
 epp-gap-damaged = Node { $node } has a damaged log, so commands may be missing or wrong.
 epp-gap-removed = Node { $node } was removed, so its commands up to { $until } UTC are missing.

@@ -25,7 +25,6 @@ epp-first-name-hint = Une vérification de plusieurs noms n’est trouvée que p
 epp-searched-to = La recherche est remontée jusqu’au { $time } UTC.
 epp-time-unreadable = Impossible de lire « { $text } ». Saisissez une date en UTC, par exemple 2027-03-01 14:02.
 epp-gap-unavailable = Le nœud { $node } n’a pas pu être interrogé. Ses commandes sont donc absentes.
-epp-gap-old-version = Le nœud { $node } ne peut parcourir qu’une partie de son journal avant sa mise à niveau.
 epp-gap-dropped = Le nœud { $node } n’a pas pu enregistrer { $count } des commandes du { $since } au { $until } UTC.
 epp-gap-damaged = Le journal du nœud { $node } est endommagé. Des commandes peuvent donc être absentes ou erronées.
 epp-gap-removed = Le nœud { $node } a été retiré. Ses commandes jusqu’au { $until } UTC sont donc absentes.

@@ -25,7 +25,6 @@ epp-first-name-hint = Een controle van meerdere namen wordt alleen op de eerste 
 epp-searched-to = Teruggezocht tot { $time } UTC.
 epp-time-unreadable = ‘{ $text }’ is niet leesbaar. Voer een tijdstip in UTC in, zoals 2027-03-01 14:02.
 epp-gap-unavailable = Node { $node } kon niet worden doorzocht, dus de commando’s daarvan ontbreken.
-epp-gap-old-version = Node { $node } kan tot de upgrade maar een deel van zijn log doorzoeken.
 epp-gap-dropped = Node { $node } kon { $count } van de commando’s van { $since } tot { $until } UTC niet vastleggen.
 epp-gap-damaged = Het log van node { $node } is beschadigd, dus commando’s kunnen ontbreken of onjuist zijn.
 epp-gap-removed = Node { $node } is verwijderd, dus de commando’s daarvan tot { $until } UTC ontbreken.
