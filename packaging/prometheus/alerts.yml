@@ -412,7 +412,7 @@ groups:
       # --- certificates and backups
 
       - alert: CertificateEnds
-        # The second line is for nodes that run an earlier version.
+        # The second line is for the certificates `node` and `authority`, which have no time of renewal.
         expr: >
           (namingo_certificate_expiry_seconds - time() and namingo_certificate_renewal_due_seconds < time())
           or (namingo_certificate_expiry_seconds - time() < 14 * 86400 unless namingo_certificate_renewal_due_seconds)

@@ -17,8 +17,6 @@ pub enum DrillError {
     NotReady(u64),
     #[error("node {node} does not answer, fix that first: {cause}")]
     Unreachable { node: u64, cause: Box<DrillError> },
-    #[error("node {0} runs a release that doesn't have this drill; upgrade all voters first")]
-    OldRelease(u64),
     #[error("the disk of node {0} is slow already; fix that first")]
     SlowDisk(u64),
     #[error("node {0} has a stuck link already; fix that first")]
@@ -83,7 +81,6 @@ pub enum DrillError {
     MilestoneMissed { milestone: String, timeout: Duration },
     #[error("node {node} is not healthy after {} s; look at its log", .timeout.as_secs())]
     NotRecovered { node: u64, timeout: Duration },
-    /// A newer release tells by this message that a node lacks a drill, so it must not change.
     #[error("the drill request is malformed")]
     MalformedRequest,
     #[error("the response is malformed")]

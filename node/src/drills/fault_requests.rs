@@ -43,7 +43,7 @@ pub(super) enum DrillRequest {
     /// Fails unless the node's whole state file is sound.
     Scrub,
     DamageState,
-    /// Only asks for the node's [`Symptoms`]. Releases up to 0.6.0 know neither this request nor the later ones.
+    /// Only asks for the node's [`Symptoms`].
     Examine,
     /// A length of 0 ends the fault.
     SlowDisk {
@@ -53,7 +53,7 @@ pub(super) enum DrillRequest {
     StickLink {
         ms: u64,
     },
-    /// Only asks for the node's [`HistoryPosition`]. Releases up to 0.8.0 don't know it.
+    /// Only asks for the node's [`HistoryPosition`].
     Position,
 }
 
@@ -108,19 +108,12 @@ impl DrillRunner {
         self.call(node, DrillRequest::Examine).await
     }
 
-    /// Asks a member, which may be this node. One of an older release tells no hash.
+    /// Asks a member, which may be this node.
     pub(super) async fn position_of(&self, node: u64) -> Result<HistoryPosition, DrillError> {
         if node == self.cluster.id() {
             return self.own_position();
         }
-        match self.call(node, DrillRequest::Position).await {
-            Err(error) if is_unknown_request(&error) => {
-                let status = self.cluster.status_of(node, RESPONSE_TIMEOUT).await;
-                let index = status.map_err(AppRequestError::from)?.applied;
-                Ok(HistoryPosition { index, hash: HistoryHash::NONE })
-            }
-            result => result,
-        }
+        self.call(node, DrillRequest::Position).await
     }
 
     fn own_symptoms(&self) -> Symptoms {
@@ -215,10 +208,4 @@ impl DrillRunner {
         }
         Ok(())
     }
-}
-
-/// Whether a peer could not decode a request. Only the message of its error travels, and 0.6.0 has the same one.
-pub(super) fn is_unknown_request(error: &DrillError) -> bool {
-    let DrillError::Request(AppRequestError::Remote(refusal)) = error else { return false };
-    refusal.to_string() == DrillError::MalformedRequest.to_string()
 }

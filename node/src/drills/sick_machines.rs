@@ -5,7 +5,7 @@
 
 use super::{
     DrillError, DrillRunner,
-    fault_requests::{DrillRequest, Symptoms, is_unknown_request},
+    fault_requests::{DrillRequest, Symptoms},
     milestones::{
         DISKS_RECOVERED, FAULT, HANDOVER, LINK_REPORTED, NOTHING_LOST, RECOVERED, SLOW_REPORTED,
         STEPPED_ASIDE, STILL_READY,
@@ -29,14 +29,11 @@ const POLL_INTERVAL: Duration = Duration::from_millis(50);
 const PADDING_BYTES: usize = 2 * SMALL_MESSAGE_BYTES_MAX;
 
 impl DrillRunner {
-    /// Checks that every voter knows these drills and allows them, and that none has their symptoms already.
+    /// Checks that every voter allows these drills, and that none has their symptoms already.
     pub(super) async fn ensure_voters_well(&self) -> Result<(), DrillError> {
         for node in self.cluster.voters() {
-            let symptoms = match self.symptoms_of(node).await {
-                Ok(symptoms) => symptoms,
-                Err(error) if is_unknown_request(&error) => return Err(DrillError::OldRelease(node)),
-                Err(cause) => return Err(DrillError::Unfit { node, cause: Box::new(cause) }),
-            };
+            let symptoms = self.symptoms_of(node).await;
+            let symptoms = symptoms.map_err(|cause| DrillError::Unfit { node, cause: Box::new(cause) })?;
             if !symptoms.is_ready {
                 return Err(DrillError::NotReady(node));
             }

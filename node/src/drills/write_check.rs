@@ -107,10 +107,6 @@ impl DrillRunner {
     pub(super) async fn ensure_has_writes(&self, node: u64, index: u64) -> Result<(), DrillError> {
         let theirs = self.wait_for_entry(node, index).await?;
 
-        // A cluster below level 8 has no hash, and a node of 0.8.0 doesn't tell it. Then the position is all there is.
-        if theirs.hash.is_none() {
-            return Ok(());
-        }
         if !self.cluster.wait_until_applied(theirs.index, PROGRESS_TIMEOUT).await {
             return Err(DrillError::NotCompared { node, index: theirs.index });
         }

@@ -33,8 +33,6 @@ pub enum OrderError {
     NotAMember(u64),
     #[error("an edge drains only itself; run this beside node {0} or a voter")]
     FromEdge(u64),
-    #[error("node {0} runs version {1}, which has no drain; upgrade it first")]
-    OldRelease(u64, String),
     #[error("node {node} did not confirm; run this beside it: {cause}")]
     Request { node: u64, cause: AppRequestError },
     #[error("the node's directory can't be written: {0}")]
@@ -46,7 +44,7 @@ pub enum OrderError {
 impl Fleet {
     pub async fn set_drained(&self, id: u64, drained: bool) -> Result<DrainStatus, OrderError> {
         if id != self.cluster.id() {
-            self.ensure_takes_orders(id).await?;
+            self.ensure_may_order(id)?;
         }
         self.send(id, Order::SetDrained(drained)).await?;
 
@@ -58,19 +56,12 @@ impl Fleet {
         Ok(DrainStatus { id, drained, leads: leads(), unavailable_services: Vec::new() })
     }
 
-    async fn ensure_takes_orders(&self, id: u64) -> Result<(), OrderError> {
-        let own = self.cluster.status();
-        if !own.members.contains_key(&id) {
+    fn ensure_may_order(&self, id: u64) -> Result<(), OrderError> {
+        if !self.cluster.status().members.contains_key(&id) {
             return Err(OrderError::NotAMember(id));
         }
         if !self.section().role.holds_keys() {
             return Err(OrderError::FromEdge(id));
-        }
-
-        let status = self.cluster.status_of(id, ORDER_TIMEOUT).await;
-        let release = status.map_err(|cause| OrderError::Request { node: id, cause: cause.into() })?.release;
-        if release != own.release && self.health_of(id, super::reports::Detail::Brief).await.is_none() {
-            return Err(OrderError::OldRelease(id, release.version));
         }
         Ok(())
     }

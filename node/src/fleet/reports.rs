@@ -64,7 +64,7 @@ impl Fleet {
         }
     }
 
-    /// `None` if the member is silent, or runs a release that refuses the request.
+    /// `None` if the member is silent, or refuses the request, as it does while it starts.
     pub(super) async fn health_of(&self, id: u64, detail: Detail) -> Option<NodeHealth> {
         if id == self.cluster.id() {
             return Some(self.own_health(detail));

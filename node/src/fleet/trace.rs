@@ -7,20 +7,17 @@
 use super::Fleet;
 use futures_util::future::join_all;
 use operations::{ApiError, ApiErrorKind, MemberStatus, TraceEvent, TracePrecision, TraceStep, WriteTrace};
-use raft::{AppRequestError, CheckpointStep};
+use raft::CheckpointStep;
 use registry::{Actor, Backend, Command, Outcome, Reply, SvTrid, Unavailable};
 use serde::{Deserialize, Serialize};
 use std::time::{Duration, Instant};
 use storage::{StorageError, codec};
-use tokio::time::sleep;
 
 /// The first byte of a [`TraceRequest`].
 pub const TRACE_REQUEST: u8 = 0xD2;
 /// How long a node waits for the write.
 const APPLY_TIMEOUT: Duration = Duration::from_secs(3);
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(5);
-/// How often a node of 0.8.0 is asked for its position.
-const POLL_INTERVAL: Duration = Duration::from_millis(10);
 
 /// The order of the fields is the wire format.
 #[derive(Clone, Copy, Serialize, Deserialize)]
@@ -83,25 +80,10 @@ impl Fleet {
         }
 
         let bytes = [vec![TRACE_REQUEST], codec::encode_record(&request)].concat();
-        let response = match self.cluster.request(node, bytes, RESPONSE_TIMEOUT).await {
-            Ok(bytes) => codec::decode_record(&bytes).ok()?,
-            Err(AppRequestError::Remote(_)) => self.poll_position(node, request.index).await?,
-            Err(_) => return None,
-        };
+        let bytes = self.cluster.request(node, bytes, RESPONSE_TIMEOUT).await.ok()?;
+        let response = codec::decode_record(&bytes).ok()?;
         let way_back = self.cluster.round_trip(node).unwrap_or_default() / 2;
         Some(Observation { response, sent: began.elapsed().saturating_sub(way_back) })
-    }
-
-    /// For a node of 0.8.0, which refuses the request.
-    async fn poll_position(&self, node: u64, index: u64) -> Option<TraceResponse> {
-        let until = Instant::now() + APPLY_TIMEOUT;
-        loop {
-            let has_write = self.cluster.status_of(node, APPLY_TIMEOUT).await.ok()?.applied >= index;
-            if has_write || Instant::now() > until {
-                return Some(TraceResponse { has_write, ..TraceResponse::default() });
-            }
-            sleep(POLL_INTERVAL).await;
-        }
     }
 
     /// The response to [`TRACE_REQUEST`].

@@ -108,18 +108,15 @@ fn is_available_for(member: &MemberStatus, service: &str) -> bool {
     if !member.addresses.contains_key(service) {
         return false;
     }
-    match member.state() {
-        // Such a release has no drain.
-        MemberState::Unknown => true,
-        state if WRITING_SERVICES.contains(&service) => {
-            let is_current = matches!(state, MemberState::Serving | MemberState::NoCertificate);
-            is_current && !member.disk_full && readiness(member) != Some(false)
-        }
-        state => state.is_available(),
+    let state = member.state();
+    if !WRITING_SERVICES.contains(&service) {
+        return state.is_available();
     }
+    let is_current = matches!(state, MemberState::Serving | MemberState::NoCertificate);
+    is_current && !member.disk_full && readiness(member) != Some(false)
 }
 
-/// `None` if the member is silent, or runs 0.6.0 or older.
+/// `None` if the member has not reported its health.
 fn readiness(member: &MemberStatus) -> Option<bool> {
     member.health.as_ref()?.ready
 }

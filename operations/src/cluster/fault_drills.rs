@@ -108,7 +108,6 @@ pub struct DrillReport {
     /// The acknowledged writes that the cluster's log lacks; `None` if they were not counted.
     #[serde(default)]
     pub lost_writes: Option<u64>,
-    /// Empty if the watching node runs 0.8.0.
     #[serde(default)]
     pub nodes: Vec<DrillNodeReport>,
 }

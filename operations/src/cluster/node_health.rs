@@ -22,10 +22,10 @@ words! {
         /// It is behind, and makes no progress.
         Stuck = "stuck",
         NoCertificate = "no_certificate",
-        /// It is serving, but is not ready. No node reports this itself, because 0.6.0 wouldn't know the word.
+        /// It is serving, but is not ready. No node reports this itself: it follows from the state of its disk.
         DiskStalled = "disk_stalled",
         Silent = "silent",
-        /// It answers, but runs a release that reports no health.
+        /// It answers, but has not reported its health.
         Unknown = "unknown",
     }
 }
@@ -50,7 +50,7 @@ impl MemberState {
 pub struct NodeHealth {
     /// What its `/servingz` says.
     pub state: Open<MemberState>,
-    /// Whether its `/readyz` passes. Absent if it runs 0.6.0.
+    /// Whether its `/readyz` passes.
     pub ready: Option<bool>,
     /// How far it is behind the last commit that it has heard of. Absent without data.
     pub lag_ms: Option<u64>,
@@ -68,7 +68,6 @@ pub struct NodeHealth {
     pub queries_per_minute: BTreeMap<String, u64>,
     /// The last warnings and errors in its log, newest first.
     pub warnings: Vec<NodeWarning>,
-    /// Absent if it runs 0.6.0.
     pub consensus: Option<ConsensusReport>,
 }
 
@@ -105,7 +104,7 @@ impl ClusterStatus {
     pub fn assessed(mut self) -> ClusterStatus {
         let youngest_ms = self.voters().filter_map(MemberStatus::age_ms).min();
         let newest_time = self.voters().filter_map(|voter| voter.state_time).max();
-        // A voter of 0.5.0 reports no age, and may have the newest data.
+        // A voter that is still starting reports no age, and may have the newest data.
         let lacks_ages = self.voters().any(|voter| voter.reachable && voter.health.is_none());
 
         for member in &mut self.members {
@@ -225,7 +224,7 @@ mod tests {
     }
 
     #[test]
-    fn the_only_upgraded_voter_is_not_current_just_because_it_says_so() {
+    fn the_only_voter_with_a_report_is_not_current_just_because_it_says_so() {
         let voter = |id: u64, state_ms: i64, health: Option<NodeHealth>| MemberStatus {
             id,
             role: NodeRole::Voter.into(),

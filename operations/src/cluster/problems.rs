@@ -151,7 +151,7 @@ impl ConsensusReport {
         match self.disk.known()? {
             DiskState::Stalled => Some(NodeProblem::DiskStalled { node, wait_ms: self.disk_wait_ms }),
             DiskState::Slow => Some(NodeProblem::DiskSlow { node, sync_ms: self.sync_ms }),
-            // `disk_full` says so, also for a node of an earlier release.
+            // `disk_full` says so.
             DiskState::Healthy | DiskState::Full => None,
         }
     }
@@ -164,7 +164,7 @@ impl ConsensusReport {
 }
 
 impl MemberStatus {
-    /// `None` if it is silent, or runs 0.6.0 or older.
+    /// `None` if it has not reported its health.
     pub fn consensus(&self) -> Option<&ConsensusReport> {
         self.health.as_ref()?.consensus.as_ref()
     }

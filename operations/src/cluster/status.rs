@@ -36,7 +36,7 @@ pub struct ClusterStatus {
     /// By id.
     pub members: Vec<MemberStatus>,
     /// The sets of voters that each need a majority: several while the voters change. A voter that is still joining is in
-    /// none. Absent if the answering node runs 0.7.0.
+    /// none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub voter_sets: Vec<BTreeSet<u64>>,
     /// The nodes that have a number, but have not joined.

@@ -64,7 +64,7 @@ words! {
         Measured = "measured",
         /// Another node said how long ago it happened, and its response took half a round trip.
         Estimated = "estimated",
-        /// A node of 0.8.0 only says that it has the write by now.
+        /// The node has the write by now, but doesn't know since when, because it came with a snapshot.
         UpperBound = "upper_bound",
     }
 }

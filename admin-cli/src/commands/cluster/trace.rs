@@ -28,7 +28,7 @@ fn render(trace: &WriteTrace) -> String {
         ".\n"
     });
     if has(TracePrecision::UpperBound) {
-        text.push_str("< is the latest possible time. A node of 0.8.0 tells no more than that.\n");
+        text.push_str("< is the latest possible time.\n");
     }
     if trace.has_simulated_distances {
         text.push_str("The distances are simulated.\n");

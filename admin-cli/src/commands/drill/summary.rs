@@ -7,7 +7,7 @@ pub(super) const NODE_COLUMNS: [&str; 6] =
     ["NODE", "ROLE", "HAS ALL WRITES", "ANSWERED", "UNANSWERED", "NOT ASKED"];
 pub(super) const METHOD: &str = "The writes changed no object. The queries went to WHOIS, RDAP and DAS.";
 
-/// Which nodes got the fault, which one took over, and what was lost. A node of 0.8.0 reports none of that.
+/// Which nodes got the fault, which one took over, and what was lost.
 pub(super) fn findings(report: &DrillReport) -> Vec<String> {
     let name = |id: &u64| {
         let label = report.nodes.iter().find(|node| node.id == *id).and_then(|node| node.label.as_deref());

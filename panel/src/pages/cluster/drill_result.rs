@@ -79,7 +79,7 @@ pub fn last_card(ctx: &RequestContext, cluster: &ClusterStatus, began: Timestamp
     card = card.section(Section::Properties(properties(ctx, cluster, report)));
     card = card.section(Section::Folded(ctx.t("drill-steps"), milestones_table(ctx, title, report)));
 
-    // A drill of 0.8.0 made no queries, and a cluster below level 9 doesn't keep them.
+    // A report that was stored below level 9 has no nodes.
     if report.details.nodes.is_empty() {
         return card;
     }
