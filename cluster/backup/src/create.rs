@@ -3,7 +3,6 @@
 use crate::{
     BackupError, BackupLocation, BackupManifest, BackupOwner, checksum,
     compression::{self, PART_BYTES},
-    history::older_tools,
     manifest::PartInfo,
 };
 use registry::{Feature, crypto::keys};
@@ -55,21 +54,17 @@ impl BackupSource {
 pub async fn create(location: &BackupLocation, source: BackupSource) -> Result<BackupManifest, BackupError> {
     let BackupSource { snapshot, owner, keys, is_compressed } = source;
     let mut manifest = BackupManifest::new(snapshot.header(), owner, keys, is_compressed)?;
-    let is_legacy = manifest.point().is_legacy();
     if let Some(existing) = BackupManifest::read(location, &manifest.folder()).await? {
         if existing.digest == manifest.digest && existing.time == manifest.time {
             return Ok(existing);
         }
-        if is_legacy {
+        if manifest.point().is_legacy() {
             return Err(BackupError::legacy_fork(location));
         }
         return Err(BackupError::Refused(format!(
             "{location}/{} has another state than this node after the same entries; run `cluster status --digest`",
             existing.folder()
         )));
-    }
-    if !is_legacy {
-        older_tools::write_guards(location, manifest.index + 1).await?;
     }
 
     let (parts, mut queue) = mpsc::channel(PARTS_AHEAD);

@@ -2,12 +2,15 @@
 
 use crate::{
     BackupError, BackupLocation, BackupManifest, CatalogCache, HistoryPoint,
-    history::{History, Survey, older_tools},
+    history::{History, Survey},
     manifest::{self, LEGACY_STATES, STATES},
     read_state,
 };
 use registry::Timestamp;
 use std::sync::Arc;
+
+/// Versions 0.8.0 and 0.9.0 leave a manifest here that is none. No backup has this index.
+const GUARD_FOLDER: &str = "state/000000000000";
 
 /// The backups of one cluster: of all its histories, until it [follows](BackupCatalog::follow) one.
 #[derive(Clone, Debug)]
@@ -31,7 +34,7 @@ pub(crate) async fn folders(location: &BackupLocation) -> Result<Vec<String>, Ba
         let names = location.folders(parent).await?;
         all.extend(names.iter().map(|name| format!("{parent}/{name}")));
     }
-    all.retain(|folder| folder != older_tools::GUARD_FOLDER);
+    all.retain(|folder| folder != GUARD_FOLDER);
     all.sort_by_key(|folder| manifest::index_of(folder));
     Ok(all)
 }

@@ -100,7 +100,7 @@ fn recovers_from_each_s3_fault() {
         uploads(&bucket) == before
     });
     let all = uploads(&bucket);
-    assert!(all.len() > 6 && all.len() == all.iter().collect::<BTreeSet<_>>().len(), "overwritten: {all:#?}");
+    assert!(all.len() > 4 && all.len() == all.iter().collect::<BTreeSet<_>>().len(), "overwritten: {all:#?}");
     a_refused_delete_alerts(&registry, &bucket, all[0].split('/').nth(1).unwrap());
 }
 

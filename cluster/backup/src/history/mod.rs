@@ -11,7 +11,6 @@ mod choice;
 mod discontinuity;
 mod fork_check;
 mod local;
-pub(crate) mod older_tools;
 mod point;
 mod start;
 mod summary;

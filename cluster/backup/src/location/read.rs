@@ -1,7 +1,7 @@
 //! Reads files, and tells a file that fails from a location that does.
 
 use super::{BackupLocation, root_cause};
-use crate::{BackupError, history::older_tools, live_or_copy_marker, manifest};
+use crate::{BackupError, live_or_copy_marker};
 use bytes::Bytes;
 use object_store::{Error, ObjectMeta, ObjectStoreExt};
 use std::io;
@@ -93,8 +93,7 @@ impl BackupLocation {
     /// Tries the small files that pruning leaves in a cluster's folder. A listing would prove too little, because a
     /// bucket may allow that and refuse every download.
     async fn can_read_other_file(&self, failed: &str) -> bool {
-        let guard = format!("{}/{}", older_tools::GUARD_FOLDER, manifest::FILE);
-        for file in [live_or_copy_marker::LIVE, live_or_copy_marker::HELD, &guard] {
+        for file in [live_or_copy_marker::LIVE, live_or_copy_marker::HELD] {
             if file == failed {
                 continue;
             }

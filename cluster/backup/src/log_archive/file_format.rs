@@ -46,11 +46,6 @@ pub(super) fn encode(name: LogFileName, writer: &str, entries: &[LoggedEntry]) -
     with_checksum(bytes)
 }
 
-/// A sound file whose format earlier releases don't know.
-pub(crate) fn guard_content() -> Bytes {
-    with_checksum(FORMAT_LINE.to_vec())
-}
-
 fn with_checksum(mut bytes: Vec<u8>) -> Bytes {
     let hash = checksum::sha256(&bytes);
     bytes.extend_from_slice(hash.as_ref());

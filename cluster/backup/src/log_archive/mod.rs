@@ -11,16 +11,16 @@ mod writer;
 
 pub use check::ArchiveCheck;
 pub use file_format::read_any_file;
-pub(crate) use file_format::{guard_content, read_if_sound};
+pub(crate) use file_format::read_if_sound;
 pub(crate) use known_hashes::{KnownHashes, read_hashes_ahead};
-pub(crate) use name::{GUARD_NODE, LogFile, LogFileName};
+pub(crate) use name::{LogFile, LogFileName};
 pub(crate) use reader::ArchiveReader;
 pub use resume::ArchiveFindings;
 pub(crate) use resume::compare_legacy;
 pub use writer::LogArchiver;
 
 use crate::{BackupCatalog, BackupError, BackupLocation, history::History};
-use name::{LEGACY_LOG, LOG};
+use name::{GUARD_NODE, LEGACY_LOG, LOG};
 use raft::HistoryHash;
 use registry::Timestamp;
 
@@ -39,16 +39,9 @@ pub(crate) async fn legacy_names_from(
     location: &BackupLocation,
     index: u64,
 ) -> Result<Vec<LogFileName>, BackupError> {
-    let mut names = legacy_names_and_guards(location, index).await?;
+    let mut names = list_from(location, LEGACY_LOG, index).await?;
     names.retain(|name| name.node != GUARD_NODE);
     Ok(names)
-}
-
-pub(crate) async fn legacy_names_and_guards(
-    location: &BackupLocation,
-    index: u64,
-) -> Result<Vec<LogFileName>, BackupError> {
-    list_from(location, LEGACY_LOG, index).await
 }
 
 /// The files of one history, or of all, that can have the entry `index` or later ones. They are sorted.

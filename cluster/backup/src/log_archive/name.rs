@@ -5,8 +5,8 @@ use crate::HistoryPoint;
 /// The log's folders in a cluster's folder.
 pub(super) const LOG: &str = "history/log";
 pub(super) const LEGACY_LOG: &str = "log";
-/// No node has this number. It marks a file of [`crate::history::older_tools`].
-pub(crate) const GUARD_NODE: u64 = 0;
+/// No node has this number. Versions 0.8.0 and 0.9.0 leave a legacy file with it, which has no entries.
+pub(super) const GUARD_NODE: u64 = 0;
 
 /// `FIRST-BEFORE-LAST-AFTER-NODE`, with the history's hash before the first entry and after the last. So files with
 /// different entries never have the same name. A legacy name is `FIRST-NODE`.

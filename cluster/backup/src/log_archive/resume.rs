@@ -143,7 +143,7 @@ impl EndSearch<'_> {
                 self.findings.gap = Some(format!("{}/{} is damaged", self.location, name.file()));
             }
             let archiver = LogArchiver::begin(self.location, self.own.log.node(), point.index + 1);
-            return Ok(Some(LogArchiver { hash: point.hash, last_file, has_guards: true, ..archiver }));
+            return Ok(Some(LogArchiver { hash: point.hash, last_file, ..archiver }));
         }
         Ok(None)
     }

@@ -1,10 +1,7 @@
 //! Archives the log as it grows.
 
 use super::{LogFileName, file_format, legacy_names_from, name::Span};
-use crate::{
-    BackupError, BackupLocation, HistoryPoint,
-    history::{Agreement, older_tools},
-};
+use crate::{BackupError, BackupLocation, HistoryPoint, history::Agreement};
 use raft::{HistoryHash, LoggedEntry};
 use registry::Command;
 
@@ -26,8 +23,6 @@ pub struct LogArchiver {
     pub(super) last_file: Option<LogFileName>,
     /// Whether legacy entries before `next` could not be compared, because the node didn't have them yet.
     pub(super) is_ahead: bool,
-    /// Whether the files of [`older_tools`] are known to exist.
-    pub(super) has_guards: bool,
 }
 
 impl LogArchiver {
@@ -61,7 +56,6 @@ impl LogArchiver {
             ends_idle: false,
             last_file: None,
             is_ahead: false,
-            has_guards: false,
         }
     }
 
@@ -125,11 +119,6 @@ impl LogArchiver {
 
     /// Returns how many entries the file has.
     async fn write(&mut self, entries: &[LoggedEntry]) -> Result<usize, BackupError> {
-        if !self.has_guards {
-            older_tools::write_guards(&self.location, self.next).await?;
-            self.has_guards = true;
-        }
-
         let start = self.position();
         let end = start.after(entries);
         let name = LogFileName { first: self.next, span: Some(Span { start, end }), node: self.node };

@@ -106,6 +106,32 @@ async fn a_legacy_fork_fails_archiving_until_the_level_is_raised() {
     }
 }
 
+#[tokio::test]
+async fn the_guard_files_of_0_9_0_are_neither_written_nor_read() {
+    let (bucket, mut machine, _) = copied(false).await;
+    machine.raise_level(START + 1);
+    let log_guard = format!("log/{:012}-0", machine.image.end().index);
+    write_and_back_up(&bucket, &mut machine, 1).await;
+    let guards = ["state/000000000000/backup.json", &log_guard];
+    for guard in guards {
+        assert!(!bucket.files().await.iter().any(|file| file.ends_with(guard)), "{guard}");
+        bucket.put(guard, "\"this cluster's newer backups need namingo-admin 0.8.0 or later\"\n").await;
+    }
+
+    machine.write(START + DAY_MS + 1, 2);
+    machine.image.archive(&bucket.location(), false).await.unwrap();
+    let catalog = bucket.catalog().await;
+    assert_eq!((catalog.backups.len(), catalog.damaged.len(), catalog.unfinished.len()), (2, 0, 0));
+    assert!(verify(&catalog, None).await.unwrap().damage.is_empty());
+    assert_eq!(load(&bucket, None, None).await, Ok(key(&machine.image.header)));
+
+    assert_eq!(prune(&catalog, Timestamp::LAST).await.unwrap().backups.len(), 1);
+    let mut legacy = bucket.files().await;
+    legacy.retain(|file| file.starts_with("/log/") || file.starts_with("/state/"));
+    assert_eq!(legacy.len(), guards.len(), "{legacy:?}");
+    assert_eq!(load(&bucket, None, None).await, Ok(key(&machine.image.header)));
+}
+
 /// Version 0.7.0 left such archives.
 #[tokio::test]
 async fn verify_finds_a_log_that_does_not_lead_to_the_next_backup() {

@@ -7,7 +7,7 @@ use backup::{
 };
 use futures_util::StreamExt;
 use object_store::{
-    ObjectStore,
+    ObjectStore, ObjectStoreExt,
     memory::InMemory,
     throttle::{ThrottleConfig, ThrottledStore},
 };
@@ -68,6 +68,10 @@ impl Bucket {
 
     pub async fn files(&self) -> Vec<String> {
         self.0.list(None).map(|file| file.unwrap().location.to_string().replace(CLUSTER, "")).collect().await
+    }
+
+    pub async fn put(&self, file: &str, content: &'static str) {
+        self.0.put(&format!("{CLUSTER}/{file}").into(), content.into()).await.unwrap();
     }
 
     pub async fn catalog(&self) -> BackupCatalog {
