@@ -54,9 +54,9 @@ jobs:
       - run: git config --global --add safe.directory "$PWD"
       - run: apt-get update && apt-get install --yes --no-install-recommends iproute2
       - run: tests/scripts/build-old-version "$(grep -rhoP 'const LAST_RELEASE.*"\K[0-9.]+' tests/src)"
-      - run: tests/scripts/build-old-version 0.4.0
+      - run: tests/scripts/build-old-version 0.8.0
       - run: >-
-          tests/run --test system -- mixed_cluster:: released_programs:: last_release_began the_tools_of_0_7_0
+          tests/run --test system -- mixed_cluster:: last_release_began
           a_restored_cluster_upgrades voters_get_a_lost_or_damaged a_full_disk_stops_acknowledging
 
   full-size:

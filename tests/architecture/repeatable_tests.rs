@@ -47,7 +47,7 @@ fn is_expected(list: &str, output: &str) -> bool {
 
 #[test]
 fn a_skip_fails_unless_the_list_expects_it() {
-    let no_release = "SKIPPED: 0.4.0 is not built; run tests/scripts/build-old-version 0.4.0\tsome_test";
+    let no_release = "SKIPPED: 0.9.0 is not built; run tests/scripts/build-old-version 0.9.0\tsome_test";
     let no_root = "SKIPPED: a full disk: this user may not mount a file system";
     for list in ["ci-run.txt", "github-ci.txt"] {
         assert!(is_expected(list, no_release), "{list}");

@@ -2,7 +2,7 @@
 
 use crate::{
     process::{Process, append_to},
-    test_cluster::{PortRange, THIS_RELEASE, program, run_program},
+    test_cluster::{PortRange, THIS_RELEASE, program, run_command},
 };
 use std::{
     fs,
@@ -38,28 +38,14 @@ pub fn is_built(version: &str) -> bool {
 pub struct ExampleCluster {
     pub dir: TempDir,
     pub ports: PortRange,
-    /// Where the programs are that start from now on: [`this_release`] or [`earlier_release`]. Running nodes keep theirs.
-    pub programs: PathBuf,
 }
 
 impl ExampleCluster {
     /// The directory before `namingo-admin cluster init`.
     pub fn bare() -> ExampleCluster {
-        ExampleCluster::with(this_release(), &crate::package_dir().join("../cluster.toml"))
-    }
-
-    /// The same with the programs and the example of an earlier release.
-    pub fn released(version: &str) -> ExampleCluster {
-        assert!(is_built(version), "the programs of {version} are missing");
-        let programs = earlier_release(version);
-        let config = programs.join("cluster.toml");
-        ExampleCluster::with(programs, &config)
-    }
-
-    fn with(programs: PathBuf, config: &Path) -> ExampleCluster {
         let dir = TempDir::new().expect("a temporary folder");
-        let example = ExampleCluster { dir, ports: PortRange::take(), programs };
-        let text = fs::read_to_string(config).expect("the example");
+        let example = ExampleCluster { dir, ports: PortRange::take() };
+        let text = fs::read_to_string(crate::package_dir().join("../cluster.toml")).expect("the example");
         fs::write(example.config(), example.ports.shift(&text)).expect("cluster.toml can be written");
         example
     }
@@ -72,7 +58,7 @@ impl ExampleCluster {
     }
 
     pub fn init(&self) {
-        let mut command = Command::new(self.programs.join("namingo-admin"));
+        let mut command = Command::new(this_release().join("namingo-admin"));
         let init = command
             .args(["cluster", "init", "--config"])
             .arg(self.config())
@@ -110,7 +96,7 @@ impl ExampleCluster {
 
     /// Starts a node in this directory, without waiting for it.
     pub fn spawn(&self, config: &Path, id: u64, environment: &[(&str, String)]) -> Process {
-        let mut command = run_program(&self.programs.join(THIS_RELEASE), config, id);
+        let mut command = run_command(THIS_RELEASE, config, id);
         command.current_dir(self.dir.path()).envs(environment.iter().cloned());
         Process::spawn(command.stderr(append_to(&self.log_path(id))))
     }

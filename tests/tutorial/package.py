@@ -13,7 +13,7 @@ MAIN_PID = "systemctl show --property MainPID namingo"
 
 class Package(Player):
     def upgrade(self, old: Path) -> None:
-        """Founds a cluster with the old package. Every release since 0.4.0 has these commands."""
+        """Founds a cluster with the old package."""
         self.begin(1, 2)
         machines = [self.one, self.machines[2]]
         for machine in machines:
@@ -29,9 +29,6 @@ class Package(Player):
             machine.run("systemctl enable --now namingo")
         for machine in machines:
             machine.wait_for("node 1 leads", "namingo-admin cluster status")
-        if "0.4.0" in self.one.run("namingo-node --version"):
-            # Its `join` edits a file of the package, about which dpkg must not ask.
-            machines[1].expect("cat /etc/default/namingo", 0, "NAMINGO_NODE=2")
         self.one.run("namingo-admin registrar create before --name Before")
 
         for machine in reversed(machines):

@@ -48,7 +48,7 @@ pub fn run_command(release: &str, config: &Path, node: u64) -> Command {
 }
 
 /// The same with the path of the program.
-pub fn run_program(path: &Path, config: &Path, node: u64) -> Command {
+fn run_program(path: &Path, config: &Path, node: u64) -> Command {
     let mut command = Command::new(path);
     command.args(["run", "--config"]).arg(config).args(["--id", &node.to_string()]);
     command.stdin(Stdio::null()).stdout(Stdio::null());

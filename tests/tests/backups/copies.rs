@@ -11,7 +11,6 @@ use test_support::{by_size, is_full_size};
 use tests::{
     admin_cli::admin,
     epp_session::Session,
-    example_cluster::{earlier_release, is_built},
     process::{Process, append_to},
     test_cluster::{THIS_RELEASE, TestCluster, das, faketime, http, is_ready, program, run_command},
 };
@@ -300,43 +299,4 @@ fn assert_rebuilds_its_own_history(server: &mut Server, real: &[String], trial: 
     server.shell.run("rm -r node-1; mv copy/node-1 .; rm node-1/main/state.redb");
     server.spawn();
     server.assert_waits();
-}
-
-#[test]
-fn the_tools_of_0_7_0_work_until_the_level_rises_and_then_fail_and_delete_nothing_new() {
-    if !is_built("0.7.0") {
-        return;
-    }
-    let old = earlier_release("0.7.0");
-    let mut registry = TestCluster::start_released(old.join(THIS_RELEASE), 1);
-    let shell = super::start_archiving(&mut registry, 1, "backup");
-    assert!(registry.stop());
-    registry.set_program(1, program(THIS_RELEASE));
-    registry.start_node(1);
-    let old_admin = old.join("namingo-admin").display().to_string();
-    let old_restore =
-        with_files(&format!("{old_admin} backup restore --from backup --keys KEY_FILE --config NEW_FILE"));
-
-    for name in ["first", "second"] {
-        change(&registry, 1, name);
-        admin(&registry, "backup create");
-    }
-    shell.run(&format!("{old_admin} backup verify; {old_restore}; test ! -e backup/*/history"));
-
-    admin(&registry, "cluster upgrade --yes");
-    registry.wait_until("the level begins with a backup", || {
-        shell.try_run("ls backup/*/history/state/*/backup.json").is_ok()
-    });
-    let (instant, digest) = change(&registry, 1, "third");
-    registry.terminate_node(1);
-
-    let new_files = "find backup/*/history backup/*/log/*-0 backup/*/state/000000000000 | sort";
-    let before = shell.run(new_files);
-    assert!(!shell.run(&format!("{old_admin} backup prune --keep-days 0")).contains("removed 0 backups"));
-    assert_eq!(shell.run(new_files), before);
-    let refusal = shell.try_run(&old_restore).unwrap_err();
-    assert!(refusal.contains("need namingo-admin 0.8.0"), "{refusal}");
-
-    assert!(!shell.run("namingo-admin backup verify").contains("Except"));
-    assert_eq!(shell.restore("backup", &format!("--at {instant}"))["digest"], digest);
 }

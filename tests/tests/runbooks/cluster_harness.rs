@@ -14,7 +14,7 @@ use std::{
 };
 use tests::{
     admin_cli::plan_number,
-    example_cluster::ExampleCluster,
+    example_cluster::{ExampleCluster, this_release},
     process::{Process, printed},
     test_cluster::is_ready,
     wait_until,
@@ -51,15 +51,6 @@ impl Deployment {
 
     pub fn bootstrap_single_voter() -> Deployment {
         Deployment::begin(ExampleCluster::bare(), None, 1)
-    }
-
-    /// The same with the real programs of an earlier release, and with host addresses such as 192.0.2.1.
-    pub fn bootstrap_released(version: &str) -> Deployment {
-        let example = ExampleCluster::released(version);
-        let allow =
-            |text: &str| text.replace("documentation_addresses = false", "documentation_addresses = true");
-        fs::rename(example.variant(allow), example.config()).unwrap();
-        Deployment::begin(example, None, 3)
     }
 
     /// The same with a bucket for the backups, if possible.
@@ -158,7 +149,8 @@ impl Deployment {
 
     #[must_use]
     pub fn shell(&self, command: &str) -> (bool, String) {
-        let programs = self.example.programs.display();
+        let programs = this_release();
+        let programs = programs.display();
         let path = format!("{programs}:{}", std::env::var("PATH").unwrap_or_default());
         let ran = Command::new("bash")
             .args(["-ec", &self.example.ports.shift(command)])

@@ -5,7 +5,6 @@ pub mod cluster_harness;
 mod failures;
 mod full_sequence;
 pub mod guides;
-mod released_programs;
 mod rolling_upgrade;
 mod routine_jobs;
 pub mod s3_mock;

@@ -99,7 +99,7 @@ fn a_rolling_upgrade_with_a_distant_standby_and_edge_loses_nothing() {
         assert_works(&mut cluster, &loads);
     }
 
-    assert_eq!(feature_level(&cluster), released_level, "only an operator raises the level");
+    assert_eq!(feature_level(&cluster), released_level, "the level does not rise at once");
     let mut names = stop_loads(loads);
     let before_new_level = restore_point(|| digest(&cluster));
     assert_eq!(cluster.run(1, list_backups), released_backups, "a restore must replay the whole upgrade");

@@ -7,6 +7,7 @@ use crate::{
     disk::{damaged_state_file::SCRUBBED, self_repair::damage_domains},
     escrow,
 };
+use registry::engine::feature_level::NEWEST;
 use std::{
     path::{Path, PathBuf},
     process::Command,
@@ -156,6 +157,41 @@ fn writes_are_forwarded_and_reads_are_fresh_while_a_node_goes_forward_and_back()
     });
 }
 
+#[test]
+fn a_rolling_upgrade_under_writes_loses_nothing_with_a_step_back_before_the_raise() {
+    if !is_built(LAST_RELEASE) {
+        return;
+    }
+    let mut registry = start(&Mix { majority: old_program(), minority: old_program() });
+    let load = WriteLoad::with_pause(&registry, 3, "rolling", Duration::from_millis(100));
+    load.wait_for(3, &registry);
+    let install = |registry: &mut TestCluster, node: u64, path: PathBuf| {
+        registry.terminate_node(node);
+        registry.set_program(node, path);
+        registry.start_node(node);
+        load.wait_for(3, registry);
+    };
+    let upgrade_until = |registry: &TestCluster, text: String| {
+        registry
+            .wait_until(&text, || registry.try_admin(2, &["cluster", "upgrade", "--yes"]).1.contains(&text));
+    };
+
+    make_leader(&registry, 1);
+    for node in [3, 2, 1] {
+        install(&mut registry, node, program(THIS_RELEASE));
+    }
+
+    install(&mut registry, 1, old_program());
+    make_leader(&registry, 1);
+    load.wait_for(3, &registry);
+    upgrade_until(&registry, format!("Level {NEWEST} waits for these nodes"));
+
+    install(&mut registry, 1, program(THIS_RELEASE));
+    upgrade_until(&registry, format!("uses feature level {NEWEST}."));
+    load.wait_for(3, &registry);
+    verify(&registry, &load.stop());
+}
+
 /// Whether node 1 hands over to node 3 with a single election.
 fn hands_over_in_the_next_term(registry: &TestCluster) -> bool {
     make_leader(registry, 1);
@@ -297,7 +333,7 @@ fn the_last_release_opens_and_scrubs_todays_state_file_after_a_stop_and_after_a_
 }
 
 #[test]
-fn a_trace_and_a_drill_show_what_old_nodes_tell() {
+fn a_trace_and_a_drill_cover_the_nodes_of_the_last_release() {
     if !is_built(LAST_RELEASE) {
         return;
     }
@@ -306,8 +342,8 @@ fn a_trace_and_a_drill_show_what_old_nodes_tell() {
         .wait_until("an old node leads", || registry.try_admin(3, &["cluster", "transfer-leader", "1"]).0);
 
     let trace = registry.admin(3, &["cluster", "trace"]);
-    let has_bound = |what: &str| trace.lines().any(|line| line.starts_with('<') && line.contains(what));
-    assert!(has_bound("commits it") && has_bound("serves it"), "{trace}");
+    let has_estimate = |what: &str| trace.lines().any(|line| line.starts_with('~') && line.contains(what));
+    assert!(has_estimate("commits it") && has_estimate("serves it"), "{trace}");
 
     let result = registry.admin(3, &["drill", "lose-majority", "--yes"]);
     assert_eq!(result.matches("voter  yes").count(), 3, "{result}");
@@ -317,7 +353,7 @@ fn a_trace_and_a_drill_show_what_old_nodes_tell() {
 }
 
 #[test]
-fn the_epp_log_of_an_old_node_is_searched_by_time() {
+fn the_epp_log_of_the_last_release_is_searched_by_time() {
     if !is_built(LAST_RELEASE) {
         return;
     }

@@ -1,14 +1,14 @@
 //! An address changes only to one that works, and never to that of a copy.
 
 use super::{change_port, spawn_behind_firewall, wait_for_output};
-use std::{fs, path::Path, process::Command};
+use std::{fs, process::Command};
 use tests::{
     process::{Process, append_to},
-    test_cluster::{THIS_RELEASE, TestCluster, program, run_program},
+    test_cluster::{THIS_RELEASE, TestCluster, run_command},
 };
 
 /// Starts a copy of a running node at 127.0.0.2.
-pub fn boot_copy(registry: &TestCluster, node: u64, program: &Path) -> Process {
+fn boot_copy(registry: &TestCluster, node: u64) -> Process {
     let dir = registry.data_dir.with_file_name("copy");
     fs::create_dir(&dir).unwrap();
     registry.pause(node);
@@ -19,7 +19,7 @@ pub fn boot_copy(registry: &TestCluster, node: u64, program: &Path) -> Process {
     let text = fs::read_to_string(registry.data_dir.join("cluster.toml")).unwrap();
     fs::write(&config, text.replace("127.0.0.1:", "127.0.0.2:")).unwrap();
     let log = append_to(&registry.data_dir.with_extension("log"));
-    Process::spawn(run_program(program, &config, node).stderr(log))
+    Process::spawn(run_command(THIS_RELEASE, &config, node).stderr(log))
 }
 
 #[test]
@@ -36,7 +36,7 @@ fn a_voter_keeps_its_place_against_a_blocked_address_and_a_copy() {
     change_port(&registry, 3, 7005, 7001);
     registry.start_node(3);
 
-    let _copy = boot_copy(&registry, 3, &program(THIS_RELEASE));
+    let _copy = boot_copy(&registry, 3);
     registry.wait_logged("this is a copy of a node that still runs");
     registry.kill(3);
     registry.start_node(3);
