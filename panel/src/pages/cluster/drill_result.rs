@@ -79,7 +79,7 @@ pub fn last_card(ctx: &RequestContext, cluster: &ClusterStatus, began: Timestamp
     card = card.section(Section::Properties(properties(ctx, cluster, report)));
     card = card.section(Section::Folded(ctx.t("drill-steps"), milestones_table(ctx, title, report)));
 
-    // A report that was stored below level 9 has no queries.
+    // A report that was stored below level 9 has no nodes.
     if report.details.nodes.is_empty() {
         return card;
     }
