@@ -6,10 +6,9 @@ use crate::{
     dry_run::{self, EXCEPTIONS, Support},
 };
 use clap::{Command, CommandFactory};
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, fs};
 use storage::Read;
 
-const SESSION: &str = include_str!("../../../tests/interfaces/0.4.0/session.txt");
 /// These have a flag of their own, and need a backup or a cluster. Their tests are with those.
 const TESTED_ELSEWHERE: [&str; 2] = ["backup restore", "cluster remove-node"];
 /// What the session expects to find.
@@ -80,6 +79,11 @@ fn the_flag_is_refused_while_the_command_line_is_parsed() {
     assert!(format!("{:?}", cli.command).contains("dry_run: true"));
 }
 
+fn released_session() -> String {
+    let mut releases = fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/interfaces")).unwrap();
+    fs::read_to_string(releases.next().unwrap().unwrap().path().join("session.txt")).unwrap()
+}
+
 /// The exit status of a command line, which runs in this process.
 async fn status(program: &mut Command, node: &Node, line: &str, is_dry_run: bool) -> u8 {
     let mut words = vec!["namingo-admin".to_owned(), format!("--data-dir={}", node.data_dir().display())];
@@ -117,7 +121,7 @@ async fn a_dry_run_changes_nothing_and_has_the_verdict_of_the_real_run() {
         !matches!(support, Support::Refused(_)) && !TESTED_ELSEWHERE.contains(&name.as_str())
     });
     // The session needs a shell to fill its own TLDs.
-    let session = SESSION.replace(".thin", ".example").replace(".shop", ".example");
+    let session = released_session().replace(".thin", ".example").replace(".shop", ".example");
     let mut lines = Vec::from(FIRST_LINES.map(str::to_owned));
     lines
         .extend(session.lines().filter_map(|line| line.get(1..)?.strip_prefix(" admin ")).map(str::to_owned));
@@ -134,7 +138,8 @@ async fn a_dry_run_changes_nothing_and_has_the_verdict_of_the_real_run() {
     let mut failures = Vec::new();
     let mut writes = 0;
     for line in lines.iter().filter(|line| is_self_contained(line)) {
-        let line = line.replace(" --dry-run", "");
+        // This node runs no jobs, so there is nothing to wait for.
+        let line = line.replace(" --dry-run", "").replace(" --wait", "");
         let is_its_command = |name: &str| format!("{line} ").starts_with(&format!("{name} "));
         let Some((name, (support, _))) = leaves.iter().find(|(name, _)| is_its_command(name)) else {
             continue;

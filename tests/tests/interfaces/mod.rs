@@ -1,5 +1,6 @@
-//! Checks that programs written against a release keep working: everything in `tests/interfaces/RELEASE/` must still be
-//! there. Additions are fine. Each module describes its file, checks it and records it.
+//! Checks that programs written against the last release keep working: everything in `tests/interfaces/RELEASE/` must
+//! still be there. Additions are fine, and a deliberate break removes its lines. Each module describes its file, checks it
+//! and records it.
 //!
 //! The checks ask the programs, so they depend neither on help texts nor on names in the code.
 
@@ -16,14 +17,14 @@ pub mod released_routes;
 mod superseded_api_fields;
 
 use std::{
-    collections::{BTreeMap, BTreeSet},
+    collections::BTreeSet,
     fs,
     path::{Path, PathBuf},
 };
 
 type Lines = BTreeSet<String>;
 
-/// The files that a release may have. Each has a test.
+/// The files of a release. Each has a test.
 const FILES: [&str; 10] = [
     released_api_fields::FILE,
     released_cli_flags::FILE,
@@ -36,16 +37,6 @@ const FILES: [&str; 10] = [
     released_cli_session::JSON,
     released_cli_session::SCRIPT,
 ];
-const FIRST: &str = "19076b0";
-
-/// Policy files and the registrar API came after the first release.
-fn has_file(release: &str, file: &str) -> bool {
-    match file {
-        released_config_keys::POLICY => release != FIRST,
-        released_registrar_api::FILE => ![FIRST, "0.2.0", "0.3.0"].contains(&release),
-        _ => true,
-    }
-}
 
 fn root() -> PathBuf {
     tests::package_dir().join("interfaces")
@@ -56,19 +47,16 @@ fn names_in(dir: &Path) -> Lines {
     entries.map(|entry| entry.unwrap().file_name().into_string().unwrap()).collect()
 }
 
-/// The recorded releases, the oldest first.
-fn releases() -> Vec<String> {
-    let mut all = Vec::from_iter(names_in(&root()));
-    all.sort_by_key(|name| name.split('.').map(|part| part.parse::<u32>().ok()).collect::<Vec<_>>());
-    all
+/// The folder of the last release.
+fn release_dir() -> PathBuf {
+    let releases = Vec::from_iter(names_in(&root()));
+    assert_eq!(releases.len(), 1, "only the last release is kept: {releases:?}");
+    root().join(&releases[0])
 }
 
-/// The lines of a release's file, without comments.
-fn read(release: &str, file: &str) -> Vec<String> {
-    if !has_file(release, file) {
-        return Vec::new();
-    }
-    let path = root().join(release).join(file);
+/// The lines of a file, without comments.
+fn read(file: &str) -> Vec<String> {
+    let path = release_dir().join(file);
     let text = fs::read_to_string(&path).unwrap_or_else(|e| panic!("{}: {e}", path.display()));
     let lines: Vec<_> =
         text.lines().filter(|line| !line.is_empty() && !line.starts_with('#')).map(str::to_owned).collect();
@@ -76,22 +64,11 @@ fn read(release: &str, file: &str) -> Vec<String> {
     lines
 }
 
-/// The lines of this file in any release, each with the first release that has it.
-fn released(file: &str) -> BTreeMap<String, String> {
-    let mut all = BTreeMap::new();
-    for release in releases() {
-        for line in read(&release, file) {
-            all.entry(line).or_insert_with(|| release.clone());
-        }
-    }
-    all
-}
-
-/// Probes each released line of a file, and fails with all those that no longer hold.
+/// Probes each line of a file, and fails with all those that no longer hold.
 fn check(file: &str, mut probe: impl FnMut(&str) -> Result<(), String>) {
-    let broken = released(file).into_iter().filter_map(|(line, release)| {
-        probe(&line).err().map(|reason| format!("{release}/{file}: {line}: {reason}"))
-    });
+    let broken = read(file)
+        .into_iter()
+        .filter_map(|line| probe(&line).err().map(|reason| format!("{file}: {line}: {reason}")));
     assert_none(&broken.collect::<Vec<_>>());
 }
 
@@ -104,29 +81,17 @@ fn is_in(found: &Lines, line: &str) -> Result<(), String> {
 }
 
 #[test]
-fn every_release_has_the_files_that_are_checked_and_no_other() {
-    let all = releases();
-    assert_eq!(all[..2], [FIRST, "0.2.0"]);
-    for release in all {
-        let expected = FILES.into_iter().filter(|file| has_file(&release, file));
-        assert_eq!(names_in(&root().join(&release)), expected.map(str::to_owned).collect(), "{release}");
-    }
+fn the_release_has_the_files_that_are_checked_and_no_other() {
+    assert_eq!(names_in(&release_dir()), Lines::from(FILES.map(str::to_owned)));
 }
 
-/// Records the version of `Cargo.toml`, or `NAMINGO_RELEASE`. The hand-written files begin as copies of the last
-/// release's. If they leave something out, this fails and names it: add it, and run this again.
+/// Replaces the last release by the version of `Cargo.toml`. The hand-written files stay. If they leave something out,
+/// this fails and names it: add it, and run this again.
 #[test]
 #[ignore = "writes the files of a release: see tests/scripts/record-release"]
 fn record() {
-    let release = std::env::var("NAMINGO_RELEASE").unwrap_or_else(|_| env!("CARGO_PKG_VERSION").to_owned());
-    let last = root().join(releases().last().unwrap());
-    let dir = root().join(&release);
-    fs::create_dir_all(&dir).unwrap();
-    for file in [released_config_keys::CLUSTER, released_config_keys::POLICY, released_cli_session::SCRIPT] {
-        if !dir.join(file).exists() {
-            fs::copy(last.join(file), dir.join(file)).unwrap();
-        }
-    }
+    let dir = root().join(env!("CARGO_PKG_VERSION"));
+    fs::rename(release_dir(), &dir).unwrap();
     let write = |file: &str, lines: Lines| {
         assert!(!lines.is_empty(), "nothing was found for {file}");
         fs::write(dir.join(file), lines.into_iter().map(|line| line + "\n").collect::<String>()).unwrap();
@@ -137,10 +102,8 @@ fn record() {
     write(released_routes::FILE, released_routes::record());
     write(released_refusal_reasons::FILE, released_refusal_reasons::record());
     write(released_metrics::FILE, released_metrics::record());
-    write(released_cli_session::JSON, released_cli_session::record(&release));
-    let lacking =
-        [released_config_keys::missing_keys(&release), released_cli_session::unused_commands(&release)]
-            .concat();
+    write(released_cli_session::JSON, released_cli_session::record());
+    let lacking = [released_config_keys::missing_keys(), released_cli_session::unused_commands()].concat();
     assert!(
         lacking.is_empty(),
         "add these to {}, and run the last line of tests/scripts/record-release again:\n  {}",

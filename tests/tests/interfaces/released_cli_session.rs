@@ -9,7 +9,7 @@
 //!
 //! `$OFFSET` is the offset of the ports. The fields at the top of earlier replies are variables, too, such as `$svtrid`.
 
-use super::{Lines, assert_none, list_json_fields, read, released_cli_flags, released_routes, releases};
+use super::{Lines, assert_none, list_json_fields, read, released_cli_flags, released_routes};
 use serde_json::Value;
 use std::{collections::BTreeMap, env, fs, os::unix::fs::symlink, process::Command};
 use tempfile::TempDir;
@@ -30,11 +30,11 @@ struct Session {
 }
 
 impl Session {
-    fn start(release: &str, line: &str) -> Session {
+    fn start(line: &str) -> Session {
         let registry = match line.split(' ').collect::<Vec<_>>()[..] {
             ["start"] => TestCluster::start(1, 0),
             ["start", instant] => TestCluster::start_with_fixed_clock(1, instant),
-            _ => panic!("{release}/{SCRIPT} must begin with start"),
+            _ => panic!("{SCRIPT} must begin with start"),
         };
         let dir = tempfile::tempdir().unwrap();
         fs::create_dir(dir.path().join("data")).unwrap();
@@ -43,7 +43,7 @@ impl Session {
             format!("{}:{}", program("namingo-admin").parent().unwrap().display(), env::var("PATH").unwrap());
         let variables =
             [("OFFSET".to_owned(), registry.ports.offset.to_string()), ("PATH".to_owned(), path)].into();
-        Session { registry, dir, variables, commands: leaves(release), fields: Lines::new() }
+        Session { registry, dir, variables, commands: leaves(), fields: Lines::new() }
     }
 
     fn run(&mut self, line: &str) -> Result<(), String> {
@@ -56,7 +56,7 @@ impl Session {
             // on a slow machine, the leader's job would close the month before the session does
             self.registry.admin(1, &["billing", "seller", "--invoice-day", "0"]);
         }
-        // The sessions expect an open month here, but a job closes the figures of March within a minute.
+        // The session expects an open month here, but a job closes the figures of March within a minute.
         if line == "0 admin report show shop 2027-03" {
             self.run("0 admin report show shop 2027-04")?;
         }
@@ -110,9 +110,9 @@ impl Session {
     }
 }
 
-/// The commands of a release's `namingo-admin` that have no subcommands.
-fn leaves(release: &str) -> Lines {
-    let lines = read(release, released_cli_flags::FILE);
+/// The commands of the release's `namingo-admin` that have no subcommands.
+fn leaves() -> Lines {
+    let lines = read(released_cli_flags::FILE);
     let all = lines.iter().filter_map(|line| line.strip_prefix("namingo-admin "));
     let all: Vec<&str> =
         all.filter(|line| !line.contains(" -") && !line.starts_with('-') && !line.contains(" ARG")).collect();
@@ -127,13 +127,13 @@ fn command_of<'c>(line: &str, commands: &'c Lines) -> Option<&'c String> {
     commands.iter().find(|name| words.starts_with(&format!("{name} ")))
 }
 
-/// Runs the session of a release. Returns the fields that it printed, and the lines that failed.
-fn play(release: &str) -> (Lines, Vec<String>) {
-    let script = read(release, SCRIPT);
-    let mut session = Session::start(release, &script[0]);
-    let failed = script[1..].iter().filter_map(|line| {
-        session.run(line).err().map(|reason| format!("{release}/{SCRIPT}: {line}: {reason}"))
-    });
+/// Runs the session. Returns the fields that it printed, and the lines that failed.
+fn play() -> (Lines, Vec<String>) {
+    let script = read(SCRIPT);
+    let mut session = Session::start(&script[0]);
+    let failed = script[1..]
+        .iter()
+        .filter_map(|line| session.run(line).err().map(|reason| format!("{SCRIPT}: {line}: {reason}")));
     let failed = failed.collect();
     (session.fields, failed)
 }
@@ -142,53 +142,30 @@ fn is_stable(field: &str) -> bool {
     !UNSTABLE_ITEMS.iter().any(|items| field.contains(items))
 }
 
-/// Whether `later` has all the lines of `script`, in their order.
-fn repeats(later: &[String], script: &[String]) -> bool {
-    let mut rest = later.iter();
-    script.iter().all(|line| rest.any(|other| other == line))
-}
-
 #[test]
-fn sessions_keep_their_exit_statuses_and_json_fields() {
-    let mut broken = Vec::new();
-    let mut last_script = Vec::new();
-    let mut fields = Lines::new();
-    for release in releases().into_iter().rev() {
-        // Most releases only add lines, so one run serves several of them.
-        let script = read(&release, SCRIPT);
-        if !repeats(&last_script, &script) {
-            // CI plays only the newest session.
-            if !last_script.is_empty() && !test_support::is_full_size() {
-                continue;
-            }
-            let (printed, failed) = play(&release);
-            broken.extend(failed);
-            fields = printed;
-            last_script = script;
-        }
-
-        // A field that was null may have a value now.
-        let is_there = |line: &String| match line.strip_suffix("null") {
-            Some(path) => fields.iter().any(|field| field.starts_with(path)),
-            None => fields.contains(line),
-        };
-        let gone = read(&release, JSON).into_iter().filter(|line| is_stable(line) && !is_there(line));
-        broken.extend(gone.map(|line| format!("{release}/{JSON}: {line}: gone")));
-    }
+fn the_session_keeps_its_exit_statuses_and_json_fields() {
+    let (fields, mut broken) = play();
+    // A field that was null may have a value now.
+    let is_there = |line: &String| match line.strip_suffix("null") {
+        Some(path) => fields.iter().any(|field| field.starts_with(path)),
+        None => fields.contains(line),
+    };
+    let gone = read(JSON).into_iter().filter(|line| is_stable(line) && !is_there(line));
+    broken.extend(gone.map(|line| format!("{JSON}: {line}: gone")));
     assert_none(&broken);
 }
 
-pub fn record(release: &str) -> Lines {
-    let (mut fields, failed) = play(release);
+pub fn record() -> Lines {
+    let (mut fields, failed) = play();
     assert_none(&failed);
     fields.retain(|field| is_stable(field));
     fields
 }
 
 /// The commands that the release's session doesn't use.
-pub fn unused_commands(release: &str) -> Vec<String> {
-    let commands = leaves(release);
-    let script = read(release, SCRIPT);
+pub fn unused_commands() -> Vec<String> {
+    let commands = leaves();
+    let script = read(SCRIPT);
     let used = script.iter().filter_map(|line| command_of(line.split_once(' ')?.1, &commands));
     let used: Lines = used.cloned().collect();
     commands.difference(&used).map(|name| format!("{SCRIPT}: {name}")).collect()

@@ -61,13 +61,13 @@ fn keys_of_policies_are_still_accepted() {
 }
 
 /// The keys that the programs know and the release's files don't have.
-pub fn missing_keys(release: &str) -> Vec<String> {
+pub fn missing_keys() -> Vec<String> {
     let registry = TestCluster::start(1, 0);
     let exported = registry.admin(1, &["tld", "export", "example"]);
     let policy = exported.parse::<toml::Table>().unwrap().into_iter().map(|(key, _)| (POLICY, key));
     let cluster = cluster_keys("").into_iter().map(|key| (CLUSTER, key));
     let is_recorded = |(file, key): &(&str, String)| {
-        read(release, file).iter().any(|line| settings(line).any(|(recorded, _)| recorded == key))
+        read(file).iter().any(|line| settings(line).any(|(recorded, _)| recorded == key))
     };
     cluster
         .chain(policy)

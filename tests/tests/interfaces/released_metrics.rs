@@ -1,7 +1,7 @@
 //! `metrics.txt`: each metric with its type, and each sample with its labels, as in `namingo_connections{service="epp"}`.
 //! Values that depend on the installation are left out.
 
-use super::{Lines, check, is_in, released};
+use super::{Lines, check, is_in, read};
 use std::{
     collections::BTreeSet,
     thread::sleep,
@@ -80,8 +80,8 @@ fn collect(is_complete: impl Fn(&Lines) -> bool) -> Lines {
 
 #[test]
 fn metrics_keep_their_names_and_labels() {
-    let released = released(FILE);
-    let found = collect(|found| released.keys().all(|line| found.contains(line)));
+    let released = read(FILE);
+    let found = collect(|found| released.iter().all(|line| found.contains(line)));
     check(FILE, |line| is_in(&found, line));
 }
 

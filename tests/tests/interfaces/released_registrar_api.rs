@@ -4,7 +4,7 @@
 //! A line with `requires` lists all that a request's body must have, so no member can become required. One with
 //! `always` names a member that a response can't leave out. One that begins with `event` names a type of event.
 
-use super::{Lines, check, is_in, released};
+use super::{Lines, check, is_in, read};
 use serde_json::{Value, json};
 
 pub const FILE: &str = "registrar-api.txt";
@@ -92,68 +92,22 @@ pub fn record() -> Lines {
     lines
 }
 
-/// The schema that may have taken the place of `old`, because generated clients need it there:
-///
-/// - A write that returned an `X` or a `Receipt` declares `XResult`. That is derived from the two, which are still checked.
-/// - A patch has `XPatch` for an inner `X`, if that requires no member.
-fn successor(released: &Lines, found: &Lines, place: &str, old: &str) -> Option<String> {
-    match place.split(' ').collect::<Vec<_>>()[..] {
-        [method, path, status, "application/json"] if status.starts_with('2') => {
-            let success = format!("{method} {path} 2");
-            let schemas: Vec<&str> = released
-                .iter()
-                .filter_map(|line| Some(line.strip_prefix(&success)?.split_once(" application/json ")?.1))
-                .collect();
-            let object = schemas.iter().find(|name| **name != "Receipt" && !name.ends_with("Result"))?;
-            schemas.contains(&"Receipt").then(|| format!("{object}Result"))
-        }
-        [member] if member.contains("Patch.") => {
-            Some(format!("{old}Patch")).filter(|new| found.contains(&format!("{new} requires []")))
-        }
-        _ => None,
-    }
-}
-
-/// Whether a released line is still there, or has a [`successor`] with all the members of its schema.
-fn holds(released: &Lines, found: &Lines, line: &str) -> Result<(), String> {
-    is_in(found, line).or_else(|gone| {
-        let (place, old) = line.rsplit_once(' ').unwrap();
-        let new =
-            successor(released, found, place, old).filter(|new| found.contains(&format!("{place} {new}")));
-        let new = new.ok_or(gone)?;
-
-        let prefix = format!("{old}.");
-        let members = released.iter().filter_map(|line| line.strip_prefix(&prefix));
-        let mut needed = members.map(|member| format!("{new}.{member}")).chain([format!("{new} object")]);
-        needed.find(|line| !found.contains(line)).map_or(Ok(()), |line| Err(format!("{line} is missing")))
-    })
-}
-
-fn released_lines() -> Lines {
-    released(FILE).into_keys().collect()
-}
-
 #[test]
 fn registrar_api_keeps_its_operations_and_members() {
-    let released = released_lines();
     let found = record();
-    check(FILE, |line| holds(&released, &found, line));
+    check(FILE, |line| is_in(&found, line));
 }
 
 #[test]
 fn a_breaking_change_loses_a_line() {
-    let mut released = released_lines();
+    let mut released = read(FILE);
     released.retain(|line| !line.starts_with("event "));
     let is_kept = |document: &Value| {
         let found = describe(document);
-        released.iter().all(|line| holds(&released, &found, line).is_ok())
+        released.iter().all(|line| found.contains(line))
     };
     assert!(is_kept(&document()));
 
-    let schema = |name: &str| json!({ "$ref": format!("#/components/schemas/{name}") });
-    let body = |name: &str| json!({ "application/json": { "schema": schema(name) } });
-    let mut demanding = document()["components"]["schemas"]["AddressPatch"].clone();
-    demanding["required"] = json!(["state"]);
     for (pointer, value) in [
         ("/paths/~1domains", json!({})),
         ("/paths/~1domains/post/x-scope", json!("other")),
@@ -162,16 +116,6 @@ fn a_breaking_change_loses_a_line() {
         ("/components/schemas/Domain/properties/roid/type", json!("integer")),
         ("/components/schemas/Domain/required", json!(["name"])),
         ("/components/schemas/NewDomain/required", json!(["name", "years"])),
-        // A successor counts only in its own place, and only if it loses nothing.
-        ("/paths/~1domains~1{name}/get/responses/200/content", body("DomainResult")),
-        ("/paths/~1hosts~1{name}/delete/responses/200/content", body("HostResult")),
-        ("/paths/~1domains/post/responses/200/content", body("HostResult")),
-        ("/components/schemas/Contact/properties/localized/anyOf/0", schema("AddressPatch")),
-        ("/components/schemas/Receipt/required", json!([])),
-        ("/components/schemas/DomainResult/properties/roid/type", json!("integer")),
-        ("/components/schemas/DomainResult/properties/dry_run", json!({})),
-        ("/components/schemas/AddressPatch/properties/city", json!({})),
-        ("/components/schemas/AddressPatch", demanding),
     ] {
         let mut changed = document();
         *changed.pointer_mut(pointer).expect(pointer) = value;
