@@ -13,7 +13,6 @@ use crate::{
 use admin::CallError;
 use clap::{Arg, ArgAction, ArgMatches, Command, CommandFactory, error::ErrorKind};
 use operations::DryRunReport;
-use std::iter::once;
 
 /// The id of the global flag. A command that has a flag with this id does its dry run itself.
 const ID: &str = "dry_run";
@@ -86,7 +85,7 @@ pub const EXCEPTIONS: [(&str, &[&str]); 12] = [
     ("`import dry-run` shows what it would do", &["import run"]),
     ("`move dry-run` tries the data, and `move status` shows the next step", &["move"]),
     ("`report show` prints what it would send", &["report send"]),
-    ("`restore-hold status` shows what is held", &["restore-hold discard", "jobs discard"]),
+    ("`restore-hold status` shows what is held", &["restore-hold discard"]),
     ("without --yes, it only shows what it would do", &["cluster recover", "cluster replace-node"]),
     ("without --yes, it only shows the levels", &["cluster upgrade"]),
 ];
@@ -101,13 +100,8 @@ pub enum Support {
     Refused(&'static str),
 }
 
-/// A command's name, and then its aliases.
-pub fn spellings(command: &Command) -> Vec<String> {
-    once(command.get_name()).chain(command.get_all_aliases()).map(str::to_owned).collect()
-}
-
-/// `path` has the [`spellings`] of each word that leads to `command`, whose definition must be as it was derived.
-pub fn support(command: &Command, path: &[Vec<String>]) -> Support {
+/// `path` has the words that lead to `command`, whose definition must be as it was derived.
+pub fn support(command: &Command, path: &[String]) -> Support {
     if command.get_arguments().any(|arg| arg.get_id() == ID) {
         return Support::Own;
     }
@@ -117,7 +111,7 @@ pub fn support(command: &Command, path: &[Vec<String>]) -> Support {
 
     let leads_here = |listed: &str| {
         let mut levels = path.iter();
-        listed.split(' ').all(|word| levels.next().is_some_and(|names| names.iter().any(|name| name == word)))
+        listed.split(' ').all(|word| levels.next().is_some_and(|name| name == word))
     };
     let all = EXCEPTIONS.iter().flat_map(|(reason, all)| all.iter().map(move |listed| (*listed, *reason)));
     let closest = all.filter(|(listed, _)| leads_here(listed)).max_by_key(|(listed, _)| listed.len());
@@ -129,9 +123,9 @@ pub fn show_flag(program: Command) -> Command {
     program.mut_subcommands(|command| show_flag_below(command, &[]))
 }
 
-fn show_flag_below(command: Command, above: &[Vec<String>]) -> Command {
+fn show_flag_below(command: Command, above: &[String]) -> Command {
     let mut path = above.to_vec();
-    path.push(spellings(&command));
+    path.push(command.get_name().to_owned());
     if command.has_subcommands() {
         return command.mut_subcommands(|subcommand| show_flag_below(subcommand, &path));
     }
@@ -152,7 +146,7 @@ pub fn is_previewed(mut matches: &ArgMatches) -> Result<bool, clap::Error> {
     let mut path = Vec::new();
     while let Some((name, below)) = matches.subcommand() {
         let Some(subcommand) = command.find_subcommand(name) else { break };
-        path.push(spellings(subcommand));
+        path.push(name.to_owned());
         command = subcommand;
         matches = below;
     }
@@ -161,8 +155,7 @@ pub fn is_previewed(mut matches: &ArgMatches) -> Result<bool, clap::Error> {
         Support::Previewed => Ok(true),
         Support::Own => Ok(false),
         Support::Refused(reason) => {
-            let words: Vec<&str> = path.iter().map(|names| names[0].as_str()).collect();
-            let message = format!("`{}` has no dry run: {reason}. Nothing was done.\n", words.join(" "));
+            let message = format!("`{}` has no dry run: {reason}. Nothing was done.\n", path.join(" "));
             Err(clap::Error::raw(ErrorKind::ArgumentConflict, message))
         }
     }

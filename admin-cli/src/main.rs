@@ -126,7 +126,6 @@ enum Command {
     Zone(crate::commands::zone::ZoneCommand),
     /// Accounts, payments, manual entries, statements and invoices.
     #[command(subcommand)]
-    #[command(alias = "money")]
     Billing(crate::commands::billing::BillingCommand),
     /// The registrars' accounts: list or show them. `billing` changes them.
     #[command(subcommand)]
@@ -154,7 +153,6 @@ enum Command {
     Registrar(crate::commands::registrar::RegistrarCommand),
     /// Users: their roles, permissions and credentials.
     #[command(subcommand)]
-    #[command(alias = "person")]
     User(crate::commands::auth::user::UserCommand),
     /// Roles: the named sets of permissions that users have.
     #[command(subcommand)]

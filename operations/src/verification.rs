@@ -22,7 +22,7 @@ pub const VERIFICATION_CASES_LISTED_MAX: usize = 200;
 #[serde(deny_unknown_fields, default)]
 pub struct ListCases {
     /// Only cases of this TLD
-    #[arg(long = "tld", alias = "zone", value_name = "TLD")]
+    #[arg(long = "tld", value_name = "TLD")]
     #[serde(default, deserialize_with = "crate::any_script::a_labels")]
     pub zone: Option<String>,
 }
@@ -148,14 +148,14 @@ pub struct ReviewClaims {
     pub holder: String,
     /// Claims that are verified
     #[serde(rename = "true")]
-    #[arg(long = "verified", alias = "true", value_name = "CLAIM", num_args = 1.., group = "verdict")]
+    #[arg(long = "verified", value_name = "CLAIM", num_args = 1.., group = "verdict")]
     pub good: Vec<String>,
     /// Claims that failed verification
     #[serde(rename = "false")]
-    #[arg(long = "failed", alias = "false", value_name = "CLAIM", num_args = 1.., group = "verdict")]
+    #[arg(long = "failed", value_name = "CLAIM", num_args = 1.., group = "verdict")]
     pub wrong: Vec<String>,
     /// Claims with too little evidence; the registrant is asked again
-    #[arg(long = "insufficient", alias = "back", value_name = "CLAIM", num_args = 1.., group = "verdict")]
+    #[arg(long = "insufficient", value_name = "CLAIM", num_args = 1.., group = "verdict")]
     pub back: Vec<String>,
     /// The reason, kept in the journal. The registrar can read it
     #[arg(long, value_name = "TEXT")]
@@ -209,7 +209,7 @@ pub struct ExtendCase {
     pub holder: String,
     /// Only in this TLD [default: all TLDs]
     #[serde(default)]
-    #[arg(long = "tld", alias = "zone", value_name = "TLD")]
+    #[arg(long = "tld", value_name = "TLD")]
     #[serde(deserialize_with = "crate::any_script::a_labels")]
     pub zone: Option<String>,
     /// How many days more
@@ -236,7 +236,7 @@ pub struct HoldCase {
     pub holder: String,
     /// Only in this TLD [default: all TLDs]
     #[serde(default)]
-    #[arg(long = "tld", alias = "zone", value_name = "TLD")]
+    #[arg(long = "tld", value_name = "TLD")]
     #[serde(deserialize_with = "crate::any_script::a_labels")]
     pub zone: Option<String>,
     /// The reason, kept in the journal. The registrar can read it
@@ -259,7 +259,7 @@ pub struct WithdrawCase {
     pub holder: String,
     /// Only in this TLD [default: all TLDs]
     #[serde(default)]
-    #[arg(long = "tld", alias = "zone", value_name = "TLD")]
+    #[arg(long = "tld", value_name = "TLD")]
     #[serde(deserialize_with = "crate::any_script::a_labels")]
     pub zone: Option<String>,
     /// The reason, kept in the journal. The registrar can read it

@@ -180,7 +180,7 @@ fn a_plan_shows_the_life_of_a_name_and_warns_of_keys_that_cancel_each_other() {
 fn price_lists_have_the_price_of_a_transfer_only_if_it_is_charged() {
     let registry = start("2027-03-01T12:00:00Z");
     let api = ApiClient::new(&registry, 1, "alpha");
-    admin(&registry, "money account alpha EUR --limit 18.00");
+    admin(&registry, "billing account alpha EUR --limit 18.00");
     let price =
         "[{ currency = 'EUR', create = '9.00', renew = '8.00', transfer = '7.35', restore = '40.00' }]";
     for (tld, expected) in [("nl", "\"0.00\""), ("ke", "\"7.35\"")] {

@@ -138,7 +138,7 @@ fn a_plan_names_the_cases_that_its_settings_fail() {
         { currency = 'EUR', class = 'long', create = '2.00', renew = '2.00', transfer = '2.00', restore = '2.00' }]";
     let registry = TestCluster::start(1, 0);
     for registrar in ["alpha", "beta"] {
-        admin_args(&registry, &["money", "account", registrar, "EUR", "--limit", "9000.00"]);
+        admin_args(&registry, &["billing", "account", registrar, "EUR", "--limit", "9000.00"]);
     }
 
     let mut wrong = Vec::new();

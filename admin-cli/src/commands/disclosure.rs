@@ -48,7 +48,6 @@ pub enum DisclosureCommand {
     /// Reject a request. The policy may require four-eyes approval.
     #[command(after_long_help = "Example:\n  \
         namingo-admin disclosure reject 1042 --reason \"the request names no right that the name breaks\"")]
-    #[command(alias = "refuse")]
     Reject {
         /// The number of the request
         number: u64,

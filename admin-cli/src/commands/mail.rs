@@ -38,7 +38,6 @@ pub enum MailCommand {
     #[command(after_long_help = "Examples:\n  \
         namingo-admin mail bounce < message.eml\n  \
         namingo-admin mail bounce --message-id 4711.0.1.9f86d081884c7d659a2feaa0c55ad015@registry.example")]
-    #[command(alias = "returned")]
     Bounce {
         /// The Message-ID of the registry's mail, if you have no report of a mail server
         #[arg(long, value_name = "ID")]

@@ -28,7 +28,6 @@ pub enum VerificationCommand {
     /// The domains of a registrant with a failed claim leave the zone soon.
     #[command(after_long_help = "Example:\n  \
         namingo-admin verification review sh8013 --verified name address --reason \"saw the passport, ticket 916\"")]
-    #[command(alias = "judge")]
     Review(ReviewClaims),
     /// Open a case for one domain, after somebody reported its registrant.
     #[command(after_long_help = "Example:\n  \
@@ -49,11 +48,9 @@ pub enum VerificationCommand {
     /// Revoke a registrar's attestations from a given date. Its registrants are asked for evidence in daily batches.
     #[command(after_long_help = "Example:\n  \
         namingo-admin verification revoke-attestations alpha --since 2027-03-01 --reason \"the samples were forged\"")]
-    #[command(alias = "distrust")]
     RevokeAttestations(RevokeRegistrarAttestations),
     /// Show or change the verification settings that apply to all TLDs.
     #[command(after_long_help = "Example:\n  namingo-admin verification settings --mails-a-day 2")]
-    #[command(alias = "rules")]
     Settings(UpdateSettings),
 }
 

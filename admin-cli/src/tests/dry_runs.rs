@@ -23,15 +23,14 @@ const FIRST_LINES: [&str; 5] = [
 /// The commands without subcommands, each with its examples.
 type Leaves = BTreeMap<String, (Support, String)>;
 
-fn collect(command: &Command, above: &[Vec<String>], leaves: &mut Leaves) {
+fn collect(command: &Command, above: &[String], leaves: &mut Leaves) {
     for subcommand in command.get_subcommands() {
         let mut path = above.to_vec();
-        path.push(dry_run::spellings(subcommand));
+        path.push(subcommand.get_name().to_owned());
         collect(subcommand, &path, leaves);
         if !subcommand.has_subcommands() {
-            let words: Vec<&str> = path.iter().map(|names| names[0].as_str()).collect();
             let examples = subcommand.get_after_long_help().map(ToString::to_string).unwrap_or_default();
-            leaves.insert(words.join(" "), (dry_run::support(subcommand, &path), examples));
+            leaves.insert(path.join(" "), (dry_run::support(subcommand, &path), examples));
         }
     }
 }
@@ -66,7 +65,7 @@ fn the_flag_is_refused_while_the_command_line_is_parsed() {
         let matches = program.try_get_matches_from_mut(line.split(' ')).unwrap();
         crate::parse(&matches).map(|cli| cli.target.is_dry_run).map_err(|error| error.to_string())
     };
-    assert_eq!(parse("admin --dry-run person remove ada"), Ok(true));
+    assert_eq!(parse("admin --dry-run user remove ada"), Ok(true));
     assert_eq!(parse("admin user remove ada"), Ok(false));
     assert_eq!(parse("admin billing close 2027-03 --dry-run"), Ok(false));
     for line in ["admin --dry-run keys rotate", "admin doctor --dry-run", "admin manual man --dry-run"] {
@@ -125,8 +124,6 @@ async fn a_dry_run_changes_nothing_and_has_the_verdict_of_the_real_run() {
     let mut lines = Vec::from(FIRST_LINES.map(str::to_owned));
     lines
         .extend(session.lines().filter_map(|line| line.get(1..)?.strip_prefix(" admin ")).map(str::to_owned));
-    // Its example has its new name.
-    lines.push("jobs resume".into());
     for (_, examples) in leaves.values() {
         let examples = examples.replace("\\\n", "");
         let commands = examples.lines().filter_map(|line| line.trim().strip_prefix("namingo-admin "));

@@ -1,6 +1,5 @@
 //! Tests of the command line's definition. `tests/commands` runs the program.
 
-mod aliases;
 mod dry_runs;
 mod grammar;
 mod help_is_complete;

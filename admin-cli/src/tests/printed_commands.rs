@@ -3,34 +3,33 @@
 //! A command begins with the program's name, and ends with its backtick, line or string. To mention a command that is
 //! not meant to be pasted, leave out the program's name.
 
-use super::aliases::hidden_word;
-use crate::{Cli, command_line};
+use crate::Cli;
 use clap::{Parser, error::ErrorKind};
 use std::{fs, path::Path};
 
 const PROGRAM: &str = "namingo-admin ";
 const SKIPPED: [&str; 4] = ["target", "tests", "bench", "CHANGELOG.md"];
 const SOURCES: [&str; 5] = ["rs", "ftl", "html", "yml", "json"];
-/// The text of a refusal is part of the journal's digest, so it keeps its words.
+/// The text of a refusal is part of the journal's digest, so it keeps its words. It is reworded when it is shown.
 const IN_THE_JOURNAL: &str = "say who sells first: `namingo-admin money seller`";
 
-/// The files of the workspace with one of these extensions, each with its text.
-fn files(extensions: &[&str]) -> Vec<(String, String)> {
+/// The sources of the workspace, each with its text.
+fn files() -> Vec<(String, String)> {
     let mut found = Vec::new();
     for entry in fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap()).unwrap() {
-        collect(&entry.unwrap().path(), extensions, &mut found);
+        collect(&entry.unwrap().path(), &mut found);
     }
     found
 }
 
-fn collect(path: &Path, extensions: &[&str], found: &mut Vec<(String, String)>) {
+fn collect(path: &Path, found: &mut Vec<(String, String)>) {
     let name = path.file_name().unwrap_or_default().to_string_lossy();
     if name.starts_with('.') || SKIPPED.contains(&&*name) {
         return;
     }
     if path.is_dir() {
-        fs::read_dir(path).unwrap().for_each(|entry| collect(&entry.unwrap().path(), extensions, found));
-    } else if path.extension().is_some_and(|extension| extensions.iter().any(|known| extension == *known)) {
+        fs::read_dir(path).unwrap().for_each(|entry| collect(&entry.unwrap().path(), found));
+    } else if path.extension().is_some_and(|extension| SOURCES.iter().any(|known| extension == *known)) {
         let source = fs::read_to_string(path).unwrap();
         let source = source.split("#[cfg(test)]\nmod tests").next().unwrap();
         found.push((path.display().to_string(), source.to_owned()));
@@ -70,12 +69,13 @@ pub(super) fn parse(command: &str) -> Result<(), String> {
 
 #[test]
 fn every_printed_command_parses() {
-    assert_eq!(commands("\"run `namingo-admin zone \\\n   thaw {name}` now\""), ["zone thaw {name}"]);
-    for broken in ["zone thaw", "zone melt {name}", "keys list --all", "cluster remove-node N"] {
+    assert_eq!(commands("\"run `namingo-admin zone \\\n   unfreeze {name}` now\""), ["zone unfreeze {name}"]);
+    for broken in ["zone unfreeze", "zone melt {name}", "keys list --all", "cluster remove-node N"] {
         assert!(parse(broken).is_err(), "{broken}");
     }
     let mut found = Vec::new();
-    for (file, source) in files(&SOURCES) {
+    for (file, source) in files() {
+        let source = source.replace(IN_THE_JOURNAL, "");
         found.extend(commands(&source).into_iter().map(|command| (file.clone(), command)));
     }
     assert!(found.len() > 200, "only {} commands were found", found.len());
@@ -84,25 +84,4 @@ fn every_printed_command_parses() {
         .filter_map(|(file, command)| Some(format!("{file}: {command}: {}", parse(command).err()?)));
     let broken: Vec<String> = broken.collect();
     assert!(broken.is_empty(), "{}", broken.join("\n"));
-}
-
-/// Looks at whole commands, and at those that are only mentioned between backticks.
-#[test]
-fn messages_and_pages_use_no_hidden_alias() {
-    let program = command_line();
-    let mut hidden = Vec::new();
-    for (file, text) in files(&[&SOURCES[..], &["md"]].concat()) {
-        let text = text.replace(IN_THE_JOURNAL, "");
-        let lines = text.lines().filter(|line| !line.trim_start().starts_with("//"));
-        let spans = lines.flat_map(|line| line.split('`').skip(1).step_by(2));
-        let starts_with_command = |span: &&str| {
-            span.split_once(' ').is_some_and(|(noun, _)| program.find_subcommand(noun).is_some())
-        };
-        for command in spans.filter(starts_with_command).map(str::to_owned).chain(commands(&text)) {
-            if let Some(word) = hidden_word(&program, command.split(' ')) {
-                hidden.push(format!("{file}: {word} in {command}"));
-            }
-        }
-    }
-    assert!(hidden.is_empty(), "{}", hidden.join("\n"));
 }

@@ -17,13 +17,13 @@ pub async fn start() -> Node {
     let seat = "--street Quay --city Amsterdam --country NL";
     run_line(
         &node,
-        &format!("money seller --name Registry {seat} --vat-id NL001234567B01 --rate 2027-01-01=21"),
+        &format!("billing seller --name Registry {seat} --vat-id NL001234567B01 --rate 2027-01-01=21"),
     )
     .await;
     for handle in ["alpha", "beta"] {
         run_line(&node, &format!("registrar create {handle} --name {handle}")).await;
         run_line(&node, &format!("registrar update {handle} {seat}")).await;
-        run_line(&node, &format!("money account {handle} EUR")).await;
+        run_line(&node, &format!("billing account {handle} EUR")).await;
     }
     node
 }
@@ -31,28 +31,32 @@ pub async fn start() -> Node {
 #[tokio::test]
 async fn the_seller_keeps_what_is_not_given() {
     let node = start().await;
-    run_line(&node, "money seller --alone 50.00_EUR --alone 60.00_USD --invoice-day 5").await;
-    let before = run_line(&node, "money seller").await;
-    run_line(&node, "money seller --rate 2028-01-01=22.5 --vat-at-payment --company-id 77 --alone 9.00_USD")
+    run_line(
+        &node,
+        "billing seller --approval-threshold 50.00_EUR --approval-threshold 60.00_USD --invoice-day 5",
+    )
+    .await;
+    let before = run_line(&node, "billing seller").await;
+    run_line(&node, "billing seller --rate 2028-01-01=22.5 --vat-at-payment --company-id 77 --approval-threshold 9.00_USD")
         .await;
-    let after = run_line(&node, "money seller").await;
+    let after = run_line(&node, "billing seller").await;
     for text in
         ["NL001234567B01", "21.00 % from 2027-01-01", "22.50 %", "with the payment", "50.00 EUR", "9.00 USD"]
     {
         assert!(after.contains(text), "no {text} in {after}");
     }
-    run_line(&node, "money seller --rate 2028-01-01= --vat-at-payment false --company-id= --alone 60.00_USD")
+    run_line(&node, "billing seller --rate 2028-01-01= --vat-at-payment false --company-id= --approval-threshold 60.00_USD")
         .await;
-    assert_eq!(run_line(&node, "money seller").await, before);
+    assert_eq!(run_line(&node, "billing seller").await, before);
 }
 
 #[tokio::test]
 async fn only_an_identical_payment_counts_as_a_duplicate() {
     let node = start().await;
-    run_line(&node, "money pay alpha -5.00_EUR --reference bank-1").await;
+    run_line(&node, "billing pay alpha -5.00_EUR --reference bank-1").await;
     for (line, is_same) in [("ALPHA,-5.00", true), ("alpha,5.00", false), ("beta,-5.00", false)] {
         fs::write(node.data_dir().join("paid.csv"), format!("{line},EUR,bank-1")).unwrap();
-        let output = run_on(&node, &["money", "pay", "--file", "paid.csv"]).await;
+        let output = run_on(&node, &["billing", "pay", "--file", "paid.csv"]).await;
         let is_explained = output.err.contains("paid.csv:1: bank-1 is posted as -5.00 EUR from alpha");
         assert_eq!((output.status == 0, is_explained), (is_same, !is_same), "{}", output.err);
     }
@@ -61,14 +65,14 @@ async fn only_an_identical_payment_counts_as_a_duplicate() {
 #[tokio::test]
 async fn a_dry_run_shows_the_invoices_and_issues_none() {
     let node = start().await;
-    run_line(&node, "money book alpha -10.00_EUR --reason fee").await;
-    run_line(&node, "money book beta -20.00_EUR --reason fee").await;
+    run_line(&node, "billing adjust alpha -10.00_EUR --reason fee").await;
+    run_line(&node, "billing adjust beta -20.00_EUR --reason fee").await;
     node.advance_ms(31 * 86_400_000);
-    run_line(&node, "money account alpha EUR").await;
-    let draft = run_line(&node, "money close 2027-01 --dry-run").await;
+    run_line(&node, "billing account alpha EUR").await;
+    let draft = run_line(&node, "billing close 2027-01 --dry-run").await;
     assert!(draft.contains("2027-000002") && draft.contains("Nothing was issued"), "{draft}");
-    assert!(!run_line(&node, "money invoices").await.contains("2027-"));
-    assert!(draft.starts_with(&run_line(&node, "money close 2027-01").await));
+    assert!(!run_line(&node, "billing invoices").await.contains("2027-"));
+    assert!(draft.starts_with(&run_line(&node, "billing close 2027-01").await));
 }
 
 #[tokio::test]
@@ -76,7 +80,7 @@ async fn a_file_of_payments_means_the_same_however_it_is_saved() {
     let node = start().await;
     let pay = async |text: &str| {
         fs::write(node.data_dir().join("paid.csv"), text).unwrap();
-        run_on(&node, &["money", "pay", "--file", "paid.csv"]).await
+        run_on(&node, &["billing", "pay", "--file", "paid.csv"]).await
     };
     let first = pay("alpha,5.00,EUR,R1\nalpha,6.00,EUR,\"INV 7, March\"").await;
     assert_eq!(first.out, "2 payments are posted, 0 were there already\n");
@@ -86,7 +90,7 @@ async fn a_file_of_payments_means_the_same_however_it_is_saved() {
         assert_eq!(pay(text).await.out, "0 payments are posted, 1 were there already\n");
     }
     // as version 0.1.0 posted the line that follows
-    run_line(&node, "money pay beta 9.00_EUR --reference \"R5,_R6\"").await;
+    run_line(&node, "billing pay beta 9.00_EUR --reference \"R5,_R6\"").await;
     assert_eq!(pay("beta,9.00,EUR,\"R5, R6\"").await.out, "0 payments are posted, 1 were there already\n");
     let wrong = pay(
         "alpha,1.00,EUR,R2\nalpha;2.00;EUR;R3\nalpha,6.00,EUR,INV 7, March\nalpha,7,EUR,R4\nalpha,8.00,EUR",
@@ -99,17 +103,20 @@ async fn a_file_of_payments_means_the_same_however_it_is_saved() {
     ] {
         assert!(wrong.err.contains(words), "no {words} in {}", wrong.err);
     }
-    assert!(run_line(&node, "money accounts alpha").await.contains("11.00 EUR"), "a bad file books nothing");
+    assert!(
+        run_line(&node, "billing accounts alpha").await.contains("11.00 EUR"),
+        "a bad file books nothing"
+    );
 }
 
 #[tokio::test]
 async fn a_threshold_can_be_removed() {
     let node = start().await;
-    let before = run_line(&node, "money accounts alpha").await;
-    run_line(&node, "money account alpha EUR --warn 7.00").await;
-    assert!(run_line(&node, "money accounts alpha").await.contains("7.00 EUR"));
-    run_line(&node, "money account alpha EUR --warn=").await;
-    assert_eq!(run_line(&node, "money accounts alpha").await, before);
+    let before = run_line(&node, "billing accounts alpha").await;
+    run_line(&node, "billing account alpha EUR --warn 7.00").await;
+    assert!(run_line(&node, "billing accounts alpha").await.contains("7.00 EUR"));
+    run_line(&node, "billing account alpha EUR --warn=").await;
+    assert_eq!(run_line(&node, "billing accounts alpha").await, before);
 }
 
 #[tokio::test]
@@ -118,11 +125,11 @@ async fn an_invoice_has_the_whole_address() {
     let seat =
         "--street Suite_5 --street Building_2 --street 100_Main_St --city Portland --state OR --country US";
     run_line(&node, &format!("registrar update alpha {seat}")).await;
-    run_line(&node, "money book alpha -10.00_EUR --reason fee").await;
+    run_line(&node, "billing adjust alpha -10.00_EUR --reason fee").await;
     node.advance_ms(31 * 86_400_000);
-    run_line(&node, "money account alpha EUR").await;
-    run_line(&node, "money close 2027-01").await;
-    let xml = run_line(&node, "money invoice 2027-000001").await;
+    run_line(&node, "billing account alpha EUR").await;
+    run_line(&node, "billing close 2027-01").await;
+    let xml = run_line(&node, "billing invoice 2027-000001").await;
     assert!(xml.contains(">OR</cbc:CountrySubentity><cac:AddressLine><cbc:Line>100 Main St<"), "{xml}");
 }
 

@@ -102,14 +102,15 @@ async fn a_fee_waiver_posts_only_the_list_price() {
         panic!()
     };
     node.request::<ApplyPolicy>(json!({"file": file, "lists": {}, "plan": plan.number, "reason": ""})).await;
-    let ran = run_on(&node, &["domain", "create", "a.example", "--registrar", "alpha", "--free", ""]).await;
+    let ran =
+        run_on(&node, &["domain", "create", "a.example", "--registrar", "alpha", "--waive-fee", ""]).await;
     assert!(ran.err.contains("a reason is required"), "{}", ran.err);
-    run_ok(&node, &["domain", "create", "a.example", "--registrar", "alpha", "--free", "prize"]).await;
-    run_ok(&node, &["domain", "renew", "a.example", "--free", "outage"]).await;
+    run_ok(&node, &["domain", "create", "a.example", "--registrar", "alpha", "--waive-fee", "prize"]).await;
+    run_ok(&node, &["domain", "renew", "a.example", "--waive-fee", "outage"]).await;
     run_ok(&node, &["domain", "renew", "a.example", "--reason", "order"]).await;
     node.advance_ms(6 * 86_400_000);
     run_ok(&node, &["domain", "delete", "a.example", "--reason", "abuse"]).await;
-    run_ok(&node, &["domain", "restore", "a.example", "--free", "mistake"]).await;
+    run_ok(&node, &["domain", "restore", "a.example", "--waive-fee", "mistake"]).await;
     let entries =
         node.request::<ShowStatement>(json!({"registrar": "alpha", "currency": "EUR"})).await.entries;
     let output: Vec<_> =

@@ -59,7 +59,7 @@ async fn the_help_names_the_variables_and_every_role() {
     for variable in ["CONFIG", "DATA_DIR", "NODE", "SOCKET_DIR", "ENDPOINT", "ADMIN_CERT_DIR"] {
         assert!(help.contains(&format!("NAMINGO_{variable}]")), "{variable} in {help}");
     }
-    let help = run(&[], "person add --help").await.out;
+    let help = run(&[], "user add --help").await.out;
     let (_, roles) = help.split_once("Roles of the registry's staff").unwrap();
     assert!(Role::ALL.iter().all(|role| roles.contains(role.as_str())) && roles.contains("desk"), "{help}");
 }

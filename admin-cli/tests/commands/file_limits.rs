@@ -21,8 +21,8 @@ async fn a_huge_file_is_refused_with_its_name_and_the_limit() {
             "big: the file is larger than the limit of 1 MiB",
         ),
         ("tld reserve example --file big", "big: the file is larger than the limit of 64 MiB"),
-        ("money pay --file big", "big: the file is larger than the limit of 64 MiB"),
-        ("money book --reason x --file big", "big: the file is larger than the limit of 64 MiB"),
+        ("billing pay --file big", "big: the file is larger than the limit of 64 MiB"),
+        ("billing adjust --reason x --file big", "big: the file is larger than the limit of 64 MiB"),
         ("tld plan big", "big: the file is larger than the limit of 1 MiB"),
         ("branding set --logo big", "big: the file is larger than the limit of 64 KiB"),
         ("tld plan new.toml", "big: the file is larger than the limit of 128 MiB"),
@@ -40,7 +40,7 @@ async fn the_help_states_the_limits() {
     for (command, limits) in [
         (&["--help"][..], &["64 MiB", "1 MiB", "docs/reference/limits.md"][..]),
         (&["tld", "plan", "--help"], &["2,000,000", "128 MiB"]),
-        (&["money", "book", "--help"], &["1,000"]),
+        (&["billing", "adjust", "--help"], &["1,000"]),
         (&["disclosure", "--help"], &["10 requests an hour", "256 KiB"]),
     ] {
         let help = run_ok(&node, command).await.split_whitespace().collect::<Vec<_>>().join(" ");

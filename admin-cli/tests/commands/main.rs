@@ -387,7 +387,7 @@ async fn a_registrars_certificate_is_replaced_and_its_networks_change() {
     let old = "ab".repeat(32);
     run_ok(&node, &["registrar", "create", "alpha", "--name", "Alpha Ltd", "--certificate", &old]).await;
     let update = ["registrar", "update", "alpha"];
-    let out = run_on(&node, &[&update[..], &["--withdraw-certificate", &old]].concat()).await;
+    let out = run_on(&node, &[&update[..], &["--revoke-certificate", &old]].concat()).await;
     assert_eq!((out.status, out.err.contains("it is the only one")), (1, true), "{}", out.err);
     let file = node.data_dir().join("new.pem");
     run_ok(&node, &[&update[..], &["--add-certificate", file.to_str().unwrap()]].concat()).await;
@@ -395,7 +395,7 @@ async fn a_registrars_certificate_is_replaced_and_its_networks_change() {
     assert!(shown.contains(&format!("{old} (its end is not known)")), "{shown}");
     assert!(shown.contains("until 2031-05-01T00:00:00.000Z"), "{shown}");
     assert!(shown.contains("anywhere"), "{shown}");
-    run_ok(&node, &[&update[..], &["--withdraw-certificate", &old]].concat()).await;
+    run_ok(&node, &[&update[..], &["--revoke-certificate", &old]].concat()).await;
     run_ok(&node, &[&update[..], &["--allow-from", "192.0.2.0/24", "2001:db8::/48"]].concat()).await;
     let shown = run_ok(&node, &["registrar", "show", "alpha"]).await;
     assert!(shown.contains("192.0.2.0/24\n") && shown.contains("2001:db8::/48\n"), "{shown}");

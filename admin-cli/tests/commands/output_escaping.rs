@@ -94,9 +94,9 @@ async fn disclosure_requests_are_escaped() {
 async fn data_for_files_stays_exact() {
     let node = Node::start().await;
     node.create_registrars(&["alpha"]).await;
-    run_ok(&node, &["money", "account", "alpha", "EUR"]).await;
-    run_ok(&node, &["money", "pay", "alpha", "5.00 EUR", "--reference", "a\u{200f}b\u{202e}c"]).await;
-    let statement = run_ok(&node, &["money", "statement", "alpha", "EUR"]).await;
+    run_ok(&node, &["billing", "account", "alpha", "EUR"]).await;
+    run_ok(&node, &["billing", "pay", "alpha", "5.00 EUR", "--reference", "a\u{200f}b\u{202e}c"]).await;
+    let statement = run_ok(&node, &["billing", "statement", "alpha", "EUR"]).await;
     assert!(statement.contains("a\u{200f}b\u{202e}c"), "{statement}");
 }
 
@@ -116,15 +116,15 @@ async fn the_suggested_command_survives_a_shell() {
 async fn a_seller_can_not_have_characters_that_xml_forbids() {
     let node = Node::start().await;
     let seller =
-        ["money", "seller", "--name", "Registry", "--street", "Quay", "--city", "Delft", "--country", "NL"];
+        ["billing", "seller", "--name", "Registry", "--street", "Quay", "--city", "Delft", "--country", "NL"];
     run_ok(&node, &seller).await;
     for (flag, field) in [("--company-id", "company_id"), ("--name", "name"), ("--city", "address")] {
-        let output = run_on(&node, &["money", "seller", flag, "12\u{ffff}34"]).await;
+        let output = run_on(&node, &["billing", "seller", flag, "12\u{ffff}34"]).await;
         assert!(
             output.status == 1 && output.err.contains(field) && output.err.contains("U+FFFF"),
             "{}",
             output.err
         );
     }
-    assert!(!run_ok(&node, &["money", "seller"]).await.contains('\u{ffff}'));
+    assert!(!run_ok(&node, &["billing", "seller"]).await.contains('\u{ffff}'));
 }

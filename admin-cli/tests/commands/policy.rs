@@ -292,7 +292,7 @@ async fn a_plan_warns_of_indirect_price_increases() {
     write(&node, &policy, "", "");
     apply(&node).await;
     for currency in ["EUR", "USD"] {
-        run_ok(&node, &["money", "account", "alpha", currency]).await;
+        run_ok(&node, &["billing", "account", "alpha", currency]).await;
     }
     let policy = policy.replace("2027-07-01", "2027-02-01").replace(r#""EUR", "USD""#, r#""USD", "EUR""#)
         + "notice_days = { create = 0, renew = 0 }\n"

@@ -22,7 +22,7 @@ async fn start() -> Node {
     let out = plan(&node, POLICY).await;
     run_ok(&node, &["tld", "apply", "example.toml", "--plan", out.split_whitespace().last().unwrap()]).await;
     node.create_registrars(&["alpha"]).await;
-    run_ok(&node, &["money", "account", "alpha", "EUR", "--limit", "500.00"]).await;
+    run_ok(&node, &["billing", "account", "alpha", "EUR", "--limit", "500.00"]).await;
     node
 }
 
@@ -31,7 +31,8 @@ async fn a_cheaper_class_shows_in_the_history() {
     let node = start().await;
     node.register("shop.example").await;
     let out =
-        run_ok(&node, &["domain", "class", "shop.example", "--to", "charity", "--reason", "case 7"]).await;
+        run_ok(&node, &["domain", "set-class", "shop.example", "--to", "charity", "--reason", "case 7"])
+            .await;
     assert!(out.starts_with("shop.example is in the price class charity"), "{out}");
     let out = run_ok(&node, &["history", "domain", "shop.example"]).await;
     assert!(["domain_class", "case 7", "charity"].iter().all(|words| out.contains(words)), "{out}");

@@ -13,8 +13,8 @@ price = [
   { currency = "EUR", class = "gold", create = "95.00", renew = "95.00", transfer = "95.00", restore = "60.00" },
 ]
 "#;
-const PAY: &[&str] = &["money", "pay", "--file", "f"];
-const BOOK: &[&str] = &["money", "book", "--reason", "x", "--file", "f"];
+const PAY: &[&str] = &["billing", "pay", "--file", "f"];
+const BOOK: &[&str] = &["billing", "adjust", "--reason", "x", "--file", "f"];
 
 async fn with_file(node: &Node, command: &[&str], content: impl AsRef<[u8]>) -> RunOutput {
     fs::write(node.data_dir().join("f"), content).unwrap();
@@ -29,13 +29,13 @@ async fn plan(node: &Node, list: &str, content: impl AsRef<[u8]>) -> RunOutput {
 async fn with_account() -> Node {
     let node = Node::start().await;
     run_ok(&node, &["registrar", "create", "alpha", "--name", "Alpha"]).await;
-    run_ok(&node, &["money", "account", "alpha", "EUR"]).await;
+    run_ok(&node, &["billing", "account", "alpha", "EUR"]).await;
     node
 }
 
 /// `AMOUNT REFERENCE` for each entry of the statement, the oldest first.
 async fn entries(node: &Node) -> Vec<String> {
-    let text = run_ok(node, &["money", "statement", "alpha", "EUR"]).await;
+    let text = run_ok(node, &["billing", "statement", "alpha", "EUR"]).await;
     let rows = spreadsheet::CsvRecords::new(spreadsheet::TableSource::text(&text), ',')
         .unwrap()
         .skip(1)
@@ -113,7 +113,7 @@ async fn references_that_look_the_same_are_posted_once() {
 #[tokio::test]
 async fn a_file_of_payments_with_any_error_posts_nothing() {
     let node = with_account().await;
-    run_ok(&node, &["money", "pay", "alpha", "5.00 EUR", "--reference", "old"]).await;
+    run_ok(&node, &["billing", "pay", "alpha", "5.00 EUR", "--reference", "old"]).await;
     for (row, status, cause) in [
         ("alpha,1.250,EUR,r", 2, "\"1.250\" is ambiguous"),
         ("alpha,12,50,EUR", 2, "\"50\" is not a currency: put quotes"),

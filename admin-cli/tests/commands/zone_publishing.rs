@@ -60,7 +60,7 @@ async fn a_zone_is_published_held_and_approved() {
             .await
             .contains("`namingo-admin --data-dir . zone unfreeze example` lets it")
     );
-    run_ok(&node, &["zone", "thaw", "example"]).await;
+    run_ok(&node, &["zone", "unfreeze", "example"]).await;
 
     serve(&node, "").await;
     publish(&node, &trids);
@@ -125,9 +125,9 @@ async fn providers_are_added_and_removed_and_keys_shown_once() {
     assert!(out.contains("hmac-sha256") && out.contains("main.catalog.invalid"), "{out}");
     let listed = run_ok(&node, &["zone", "provider", "list"]).await;
     assert!(!listed.contains(secret) && listed.contains("[2001:db8::1]:53  behind a signer"), "{listed}");
-    run_ok(&node, &["zone", "provider", "change", "quay", "--server", "192.0.2.3:53"]).await;
+    run_ok(&node, &["zone", "provider", "update", "quay", "--server", "192.0.2.3:53"]).await;
     assert!(run_ok(&node, &["zone", "provider", "list"]).await.contains("quay      192.0.2.3:53  from here"));
-    let output = run_on(&node, &["zone", "provider", "change", "quay", "--server", "ns1"]).await;
+    let output = run_on(&node, &["zone", "provider", "update", "quay", "--server", "ns1"]).await;
     assert!(output.err.contains("is not an address with a port"), "{}", output.err);
     run_ok(&node, &["zone", "provider", "remove", "quay"]).await;
     let output = run_on(&node, &["zone", "provider", "remove", "quay"]).await;

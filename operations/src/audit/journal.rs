@@ -37,7 +37,7 @@ pub struct SearchJournal {
     pub until: Option<DateTime>,
     /// Done or approved by this user
     #[serde(default)]
-    #[arg(long = "user", alias = "person", value_name = "NAME")]
+    #[arg(long = "user", value_name = "NAME")]
     pub person: Option<String>,
     /// About this object
     #[serde(default)]
@@ -45,7 +45,7 @@ pub struct SearchJournal {
     pub object: Option<String>,
     /// Only this command, as the journal names it, such as `domain_update`
     #[serde(default)]
-    #[arg(long = "command", alias = "verb", value_name = "NAME")]
+    #[arg(long = "command", value_name = "NAME")]
     pub verb: Option<String>,
     /// Done by this registrar: over EPP, with its API tokens or by its users
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -92,7 +92,6 @@ pub struct ProposeDisclosure {
     /// The fields to disclose: `name`, `address`, `email`, `phone`. An empty list rejects the request.
     #[arg(
         long,
-        alias = "give",
         value_name = "FIELDS",
         required = true,
         value_delimiter = ',',

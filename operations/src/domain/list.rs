@@ -17,7 +17,7 @@ pub struct DomainCriteria {
     #[arg(skip)]
     pub name: Option<String>,
     /// The TLD
-    #[arg(long = "tld", alias = "zone", value_name = "TLD")]
+    #[arg(long = "tld", value_name = "TLD")]
     #[serde(default, deserialize_with = "crate::any_script::a_labels")]
     pub zone: Option<String>,
     /// Of this registrar, by clID

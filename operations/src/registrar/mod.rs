@@ -185,7 +185,7 @@ pub struct UpdateRegistrar {
     #[arg(skip)]
     pub add_certificate: Option<String>,
     /// Revoke a certificate: its sessions end on every node
-    #[arg(long = "revoke-certificate", alias = "withdraw-certificate", value_name = "FINGERPRINT")]
+    #[arg(long = "revoke-certificate", value_name = "FINGERPRINT")]
     pub withdraw_certificate: Option<String>,
     /// Remove all certificates, and accept the password without one
     #[arg(long, conflicts_with = "withdraw_certificate")]

@@ -35,7 +35,7 @@ pub struct UpdateSettings {
     #[arg(long, value_name = "N")]
     pub mails_a_day: Option<u8>,
     /// How many days a disclosure is hidden from the registrant, if an authority asks for secrecy
-    #[arg(long = "secrecy-days", alias = "quiet-days", value_name = "DAYS")]
+    #[arg(long = "secrecy-days", value_name = "DAYS")]
     pub quiet_days: Option<u16>,
     /// How many open disclosure requests one requester can have
     #[arg(long, value_name = "N")]

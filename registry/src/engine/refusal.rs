@@ -122,6 +122,7 @@ const REWORDED: &[(&str, &str)] = &[
     ("does not fill the zone", "does not include the TLD"),
     ("the zone's policy", "the TLD's policy"),
     ("a zone inside another one lies", "a TLD inside another one must be"),
+    ("money seller", "billing seller"),
 ];
 
 /// The text to show for a stored reason. The stored text is part of the digest, so it can't be reworded itself.

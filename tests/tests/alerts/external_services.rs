@@ -111,9 +111,9 @@ fn overdue_invoice_fires_alert() {
     let Some(prometheus) = Prometheus::watch(&registry) else { return };
     // the seller has no tax rate
     let seat = ["--street", "Quay", "--city", "Amsterdam", "--country", "NL"];
-    admin_args(&registry, &[&["money", "seller", "--name", "Registry"][..], &seat].concat());
-    admin_args(&registry, &["money", "account", "alpha", "EUR"]);
-    admin_args(&registry, &["money", "book", "alpha", "-10.00 EUR", "--reason", "fee"]);
+    admin_args(&registry, &[&["billing", "seller", "--name", "Registry"][..], &seat].concat());
+    admin_args(&registry, &["billing", "account", "alpha", "EUR"]);
+    admin_args(&registry, &["billing", "adjust", "alpha", "-10.00 EUR", "--reason", "fee"]);
     admin_args(&registry, &["clock", "advance", "14d"]);
     prometheus.wait_firing("InvoicesWait");
     registry.wait_logged("invoices need attention");

@@ -113,7 +113,7 @@ const POLICY: [(&str, &str); 2] = [
 
 /// Changes a verified address, so that the new one waits, and both get a mail.
 fn change_address(registry: &TestCluster, session: &mut Session, handle: &str) {
-    admin_args(registry, &["verification", "judge", handle, "--true", "email", "--reason", "called"]);
+    admin_args(registry, &["verification", "review", handle, "--verified", "email", "--reason", "called"]);
     let response = session.command(&format!(
         "<update><contact:update xmlns:contact=\"urn:ietf:params:xml:ns:contact-1.0\"><contact:id>{handle}</contact:id>\
          <contact:chg><contact:email>{}</contact:email></contact:chg></contact:update></update>",
@@ -141,8 +141,8 @@ fn disclose(registry: &TestCluster, name: &str) {
     assert!(output.status.success(), "{output:?}");
     let config = registry.data_dir.join("cluster.toml");
     for name in ["ada", "bob"] {
-        admin_args(registry, &["person", "add", name, "--role", "administrator", "--no-panel"]);
-        admin_args(registry, &["person", "certificate", "issue", name, "--config", config.to_str().unwrap()]);
+        admin_args(registry, &["user", "add", name, "--role", "administrator", "--no-panel"]);
+        admin_args(registry, &["user", "certificate", "issue", name, "--config", config.to_str().unwrap()]);
     }
     let call = |name: &str, arguments: &[&str]| {
         registry.try_admin_remote(1, &registry.data_dir.join(format!("admin-{name}")), arguments)
@@ -150,7 +150,7 @@ fn disclose(registry: &TestCluster, name: &str) {
     let number = json(&["list"])[0]["number"].to_string();
     let proposals = ["name", "name,address,email"].map(|fields| {
         let (is_done, output) =
-            call("ada", &["disclosure", "propose", &number, "--give", fields, "--reason", reason]);
+            call("ada", &["disclosure", "propose", &number, "--fields", fields, "--reason", reason]);
         assert!(is_done, "{output}");
         json(&["show", &number])["request"]["proposal"].to_string()
     });

@@ -47,7 +47,7 @@ fn certificate_rotates_without_outage_and_old_one_is_refused() {
         session.register(&format!("both-{n}.example"));
     }
     let print = net::Fingerprint::of(&old.certificate).to_string();
-    update(&registry, &["--withdraw-certificate", &print]);
+    update(&registry, &["--revoke-certificate", &print]);
     for session in &mut leaving {
         assert!(session.receive().is_err(), "a session of the old certificate ends by itself");
     }

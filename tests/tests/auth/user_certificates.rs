@@ -25,8 +25,8 @@ fn user_is_added_and_revoked_at_every_node() {
     let registry = TestCluster::start(3, 0);
     let config = registry.data_dir.join("cluster.toml");
     for name in ["ada", "bob"] {
-        admin_args(&registry, &["person", "add", name, "--role", "administrator", "--no-panel"]);
-        let issue = ["person", "certificate", "issue", name, "--config", config.to_str().unwrap()];
+        admin_args(&registry, &["user", "add", name, "--role", "administrator", "--no-panel"]);
+        let issue = ["user", "certificate", "issue", name, "--config", config.to_str().unwrap()];
         admin_args(&registry, &issue);
     }
     refuses_certificates_that_cannot_log_in(&registry);
@@ -38,11 +38,11 @@ fn user_is_added_and_revoked_at_every_node() {
         let (done, printed) = call("ada", node, &["tld", "list"]);
         assert!(done && printed.contains("example"), "{printed}");
     }
-    let (alone, printed) = call("ada", 2, &["person", "add", "max", "--role", "support", "--no-panel"]);
+    let (alone, printed) = call("ada", 2, &["user", "add", "max", "--role", "support", "--no-panel"]);
     assert!(!alone && printed.contains("waits as approval 1"), "{printed}");
     let (approved, printed) = call("bob", 3, &["approval", "approve", "1"]);
     assert!(approved, "{printed}");
-    let journal = admin_args(&registry, &["journal", "--person", "bob", "--verb", "person_add"]);
+    let journal = admin_args(&registry, &["journal", "--user", "bob", "--command", "person_add"]);
     assert!(journal.contains("operator (ada), approved by operator (bob)"), "{journal}");
     let (alone, output) = call("ada", 2, &["registrar", "create", "delta", "--name", "Delta Ltd"]);
     assert!(
@@ -50,10 +50,10 @@ fn user_is_added_and_revoked_at_every_node() {
         "{output}"
     );
 
-    let shown = registry.admin_remote(1, &registry.data_dir.join("admin-ada"), &["person", "show", "ada"]);
+    let shown = registry.admin_remote(1, &registry.data_dir.join("admin-ada"), &["user", "show", "ada"]);
     let fingerprint = shown.lines().find_map(|line| line.strip_prefix("certificate")).unwrap();
     let fingerprint = fingerprint.split_whitespace().next().unwrap();
-    admin_args(&registry, &["person", "certificate", "withdraw", "ada", fingerprint]);
+    admin_args(&registry, &["user", "certificate", "revoke", "ada", fingerprint]);
     for node in 1..=3 {
         let (done, printed) = call("ada", node, &["tld", "list"]);
         assert!(!done && printed.contains("was withdrawn"), "{printed}");

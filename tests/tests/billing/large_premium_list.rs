@@ -14,8 +14,8 @@ fn a_long_list_is_planned_approved_written_after_a_crash_and_exported() {
     let dir = registry.data_dir.clone();
     let path = |name: &str| dir.join(name).display().to_string();
     for name in ["ada", "bob"] {
-        admin_args(&registry, &["person", "add", name, "--role", "administrator", "--no-panel"]);
-        admin_args(&registry, &["person", "certificate", "issue", name, "--config", &path("cluster.toml")]);
+        admin_args(&registry, &["user", "add", name, "--role", "administrator", "--no-panel"]);
+        admin_args(&registry, &["user", "certificate", "issue", name, "--config", &path("cluster.toml")]);
     }
     let list = String::from_iter((0..LABELS).map(|n| format!("premium-{n:040},gold\n")));
     assert!(list.len() > 1 << 20);

@@ -35,7 +35,7 @@ fn an_invoice_is_mailed_and_paid_by_its_reference() {
     ));
     run(&format!("registrar update alpha {seat} --email billing@alpha.example"));
     run("billing account alpha EUR --limit 500.00");
-    admin_args(&registry, &["billing", "book", "alpha", "-100.00 EUR", "--reason", "fee"]);
+    admin_args(&registry, &["billing", "adjust", "alpha", "-100.00 EUR", "--reason", "fee"]);
     run("clock advance 32d");
     run("billing close 2027-03");
 

@@ -101,7 +101,7 @@ fn real_clock_cannot_be_advanced() {
 #[test]
 fn the_epp_client_accepts_an_early_access_fee() {
     let registry = TestCluster::start_with_fixed_clock(1, "2027-03-01T12:00:00Z");
-    registry.admin(1, &["money", "account", "alpha", "EUR", "--limit", "1000.00"]);
+    registry.admin(1, &["billing", "account", "alpha", "EUR", "--limit", "1000.00"]);
     let price =
         r#"[{ currency = "EUR", create = "9.00", renew = "9.00", transfer = "9.00", restore = "9.00" }]"#;
     let early = r#"{ from = 2027-03-01T12:00:00Z, hours = 24, EUR = ["500.00"] }"#;

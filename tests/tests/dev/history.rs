@@ -57,7 +57,7 @@ fn new_registry_has_a_year_of_history_and_a_short_first_screen() {
     assert_no_alarm_in_the_ordinary_year(&cluster);
     admin_json(&cluster, "billing reconcile");
     for command in ["domain_renew", "domain_transfer", "domain_delete", "bank_import"] {
-        let rows = &admin_json(&cluster, &format!("journal --verb {command} --rows 20"))["rows"];
+        let rows = &admin_json(&cluster, &format!("journal --command {command} --rows 20"))["rows"];
         assert_eq!(rows.as_array().unwrap().len(), 20, "{command}");
     }
     let policy = cluster.admin(1, &["tld", "export", "town"]);

@@ -9,7 +9,7 @@ use tests::{
 fn a_hung_leader_causes_no_second_charge_and_no_stale_read() {
     let registry = TestCluster::start(3, 0);
     // The credit is enough for exactly two names.
-    registry.admin(1, &["money", "account", "alpha", "EUR", "--limit", "18.00"]);
+    registry.admin(1, &["billing", "account", "alpha", "EUR", "--limit", "18.00"]);
     let price =
         r#"[{ currency = "EUR", create = "9.00", renew = "9.00", transfer = "9.00", restore = "9.00" }]"#;
     registry.set_policy("example", &[("currencies", r#"["EUR"]"#), ("price", price)]);

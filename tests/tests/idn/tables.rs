@@ -165,7 +165,7 @@ fn tables_and_blocks_survive_a_move() {
         }
         admin_args(&new, &["import", "run", files, "--reason", "test"]);
         admin_args(&new, &["import", "compare", files, "--reason", "test"]);
-        admin_args(&new, &["import", "end", number, "--reason", "test"]);
+        admin_args(&new, &["import", "finish", number, "--reason", "test"]);
         if tld == "after" {
             apply_policy(&new, &policy);
         }

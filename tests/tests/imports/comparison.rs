@@ -48,7 +48,7 @@ fn intended_changes_pass_and_every_difference_fails() {
     for (file, text) in files() {
         fixture.write(&format!("files/{file}.csv"), &text);
     }
-    let options = "files --mend --contact-prefix old-";
+    let options = "files --repair --contact-prefix old-";
     let text = fixture.text(0, &format!("import run {options} --add-registrars --reason test"));
     assert_has(&text, &["import compare files --contact-prefix old- --repair"]);
     let compare = format!("import compare {options} --reason test");
@@ -120,7 +120,8 @@ fn unread_data_fails_all_three_steps() {
     fixture.write("files/deposit.xml", &deposit);
     fixture.write("files/domain.csv", "a.example,D1-OLD,alpha,2020-01-01T00:00:00Z,2030-01-01T00:00:00Z\n");
     fixture.write("files/locks.csv", "a.example,serverHold\n");
-    for step in ["try", "run --reason test", "run --without-refused --reason test", "compare --reason test"] {
+    for step in ["dry-run", "run --reason test", "run --skip-refused --reason test", "compare --reason test"]
+    {
         let text = fixture.text(1, &format!("import {step} files"));
         assert_has(&text, &["Data that is not read", "locks"]);
         assert!(!text.contains("Everything can be imported") && !text.contains("Both sides"), "{text}");

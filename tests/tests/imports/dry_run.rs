@@ -52,7 +52,7 @@ fn deleted_and_expired_domains_keep_their_periods() {
         "files/hosts.csv",
         "name,registrar,addresses\nns.gone.example,beta,192.0.2.1\nns.far.invalid,beta,\n",
     );
-    let text = fixture.text(0, "import try files --notes notes.txt");
+    let text = fixture.text(0, "import dry-run files --notes notes.txt");
     assert_has(&text, &["Purged at once:", "the domain gone.example", "Signed with DNSSEC: 1 of 4 domains"]);
     assert!(!text.contains("Everything can be imported"), "{text}");
     assert!(text.contains("The import and its first zone will take "), "{text}");
@@ -61,7 +61,7 @@ fn deleted_and_expired_domains_keep_their_periods() {
         "held/domains.csv",
         "name,expiry,registrar,statuses\nheld.example,2027-02-20,beta,serverHold\n",
     );
-    assert_has(&fixture.text(0, "import try held"), &["which no renewal lifts"]);
+    assert_has(&fixture.text(0, "import dry-run held"), &["which no renewal lifts"]);
     assert_has(&fixture.read("notes.txt"), &["domains.csv:5: domain old.example: has expired"]);
     let report = fixture.import("files");
     assert_eq!(noted(&report, "purged", ""), ["ns.gone.example", "gone.example"]);
@@ -142,13 +142,13 @@ fn lists_skipped_and_repaired_values() {
     fixture.write("files/domains.csv", &format!("{domains}a.example,dollar,2030-01-01,pendingTransfer\n"));
 
     // a shell gives the suggested command the name as it is
-    let text = fixture.text(1, "import try files --mend");
+    let text = fixture.text(1, "import dry-run files --repair");
     let name = text.split("registrar create dollar --name ").nth(1).unwrap().lines().next().unwrap();
     let echoed = Command::new("sh").arg("-c").arg(format!("printf %s {name}")).output().unwrap();
     assert_eq!(String::from_utf8(echoed.stdout).unwrap(), "Names for $5 $(date)");
     assert_has(&text, &["the registrar closed: is readonly or terminated: it is imported as suspended"]);
 
-    let report = fixture.json(0, "import run files --mend --add-registrars --reason test");
+    let report = fixture.json(0, "import run files --repair --add-registrars --reason test");
     for (effect, words, name) in [
         ("changed", "suspended", "closed"),
         ("ignored", "address without a street", "dollar"),
@@ -165,7 +165,7 @@ fn lists_skipped_and_repaired_values() {
     assert_has(&fixture.exported("contacts", "phone1"), &["voice=+1.2025550100\n", "voice_extension=123\n"]);
     assert_has(&fixture.exported("registrars", "closed"), &["status=readonly"]);
     assert_has(&fixture.exported("registrars", "dollar"), &["status=ok"]);
-    let compared = fixture.json(0, "import compare files --mend --reason test");
+    let compared = fixture.json(0, "import compare files --repair --reason test");
     assert_eq!(noted(&compared, "changed", "telephone number"), ["phone1"]);
     fixture.text(1, "import compare files --reason test");
 }
@@ -175,7 +175,7 @@ fn empty_files_large_rows_and_host_attributes() {
     let fixture = Fixture::start();
     for text in ["", "name,registrar,expiry\n"] {
         fixture.write("empty/domains.csv", text);
-        for step in ["try", "run --reason test", "compare --reason test"] {
+        for step in ["dry-run", "run --reason test", "compare --reason test"] {
             assert_has(&fixture.text(1, &format!("import {step} empty")), &["the files have no domains"]);
         }
     }

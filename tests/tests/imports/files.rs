@@ -8,11 +8,11 @@ use tests::test_cluster::TestCluster;
 fn import(registry: &TestCluster, files: &Path, number: usize) -> String {
     let files = files.to_str().unwrap();
     // it fails if registrars are missing
-    let (_, dry_run) = registry.try_admin(1, &["import", "try", files]);
+    let (_, dry_run) = registry.try_admin(1, &["import", "dry-run", files]);
     assert!(dry_run.contains("Nothing was changed."), "{files}: {dry_run}");
     registry.admin(1, &["import", "run", files, "--add-registrars", "--reason", "test"]);
     registry.admin(1, &["import", "compare", files, "--reason", "test"]);
-    registry.admin(1, &["import", "end", &number.to_string(), "--reason", "test"]);
+    registry.admin(1, &["import", "finish", &number.to_string(), "--reason", "test"]);
     dry_run
 }
 
@@ -85,7 +85,7 @@ fn files_are_imported_or_refused_with_the_cause() {
     let registry = TestCluster::start_with_fixed_clock(1, "2026-12-26T00:00:00Z");
     for (files, expected) in REFUSED {
         let files = inputs.join(files);
-        for step in [&["try"][..], &["run", "--reason", "test"], &["compare", "--reason", "test"]] {
+        for step in [&["dry-run"][..], &["run", "--reason", "test"], &["compare", "--reason", "test"]] {
             let output = registry.admin_refused(1, &[&["import"], step, &[files.to_str().unwrap()]].concat());
             assert!(output.contains(expected), "{step:?}: {output}");
         }

@@ -77,11 +77,11 @@ impl Fixture {
 
     /// Imports files that have no errors, compares them, and ends the import. Returns the dry run's report.
     fn import(&self, files: &str) -> Value {
-        let tried = self.json(0, &format!("import try {files}"));
+        let tried = self.json(0, &format!("import dry-run {files}"));
         let run = self.json(0, &format!("import run {files} --reason test"));
         assert_eq!(tried["notes"], run["notes"]);
         self.text(0, &format!("import compare {files} --reason test"));
-        self.text(0, &format!("import end {} --reason test", run["import"]));
+        self.text(0, &format!("import finish {} --reason test", run["import"]));
         tried
     }
 

@@ -22,7 +22,7 @@ fn handle_collision_never_changes_the_registrant() {
     let domains = "name,expiry,registrar,registrant,admin,tech\nbo.test,2028-01-01,beta,demo-holder,demo-holder,demo-holder\n";
     fixture.write("files/domains.csv", domains);
     assert_has(
-        &fixture.text(1, "import try files"),
+        &fixture.text(1, "import dry-run files"),
         &["demo-holder is not in the files, and belongs to another registrar"],
     );
 
@@ -30,8 +30,8 @@ fn handle_collision_never_changes_the_registrant() {
         "files/contacts.csv",
         &format!("{CONTACTS}demo-holder,beta,C5-OLD,2020-01-01,Bo Probe,Lund,SE,bo@mail.example\n"),
     );
-    assert_has(&fixture.text(1, "import try files"), &["--contact-prefix"]);
-    let run = fixture.json(1, "import run files --without-refused --reason test");
+    assert_has(&fixture.text(1, "import dry-run files"), &["--contact-prefix"]);
+    let run = fixture.json(1, "import run files --skip-refused --reason test");
     assert_eq!(names(&run["first_refused"]), ["bo.test".to_owned(), "demo-holder".to_owned()].into());
     fixture.text(1, "domain show bo.test");
     fixture.text(1, "import compare files --reason test");
@@ -240,9 +240,9 @@ fn dry_run_and_import_refuse_the_same_objects() {
         let mut faulty = FaultyFiles { rng: Rng::new(seed + test_support::seed()), ..FaultyFiles::default() };
         faulty.write(&fixture, seed);
         let expected = faulty.refused();
-        let tried = fixture.json(1, "import try files");
+        let tried = fixture.json(1, "import dry-run files");
         assert_eq!(names(&tried["first_refused"]), expected, "seed {seed}");
-        let run = fixture.json(1, "import run files --add-registrars --without-refused --reason test");
+        let run = fixture.json(1, "import run files --add-registrars --skip-refused --reason test");
         assert_eq!(run["first_refused"], tried["first_refused"], "seed {seed}");
         // the registry took all that was sent, and has all that was not refused
         let import = &fixture.json(0, "import list")[0];

@@ -182,20 +182,20 @@ fn documented_commands_import_and_export_a_registry() {
     let second = TestCluster::start(1, 0);
     let other = Workspace::new(&second);
     for (form, copy, tld) in [("plain", "thin", "moved"), ("deposit-csv", "tables", "moved")] {
-        let line = format!("namingo-admin export {copy} --form {form} --zone {tld} --reason test");
+        let line = format!("namingo-admin export {copy} --format {form} --tld {tld} --reason test");
         workspace.run(&line);
     }
     other.run("namingo-admin tld create moved --roid-suffix MOVED");
     let from = workspace.path("thin");
     let from = from.display();
     other.run(&format!("namingo-admin import run {from} --add-registrars --reason test"));
-    other.run("namingo-admin import end 1 --reason test");
+    other.run("namingo-admin import finish 1 --reason test");
     for copy in ["thin", "deposit", "tables"] {
         let output = other
             .run(&format!("namingo-admin import compare {} --reason test", workspace.path(copy).display()));
         assert!(output.contains("Both sides are equal"), "{copy}: {output}");
     }
-    other.run("namingo-admin export back --zone moved --reason test");
+    other.run("namingo-admin export back --tld moved --reason test");
     for file in ["domains.csv", "contacts.csv", "hosts.csv", "reserved.csv"] {
         assert_eq!(rows(&workspace.path("thin").join(file)), rows(&other.path("back").join(file)), "{file}");
     }
@@ -314,7 +314,7 @@ fn an_import_leaves_live_delegations_alone() {
     hosts += "ns.late.example,alpha,192.0.2.1\n";
     workspace.write("files/domains.csv", &domains);
     workspace.write("files/hosts.csv", &hosts);
-    let import = || workspace.fail("namingo-admin import run files --without-refused --reason test");
+    let import = || workspace.fail("namingo-admin import run files --skip-refused --reason test");
     let as_in_files = || {
         let show = |label: &str| workspace.try_run(&format!("namingo-admin domain show {label}.example")).1;
         let mut labels = vec!["live", "changed", "emptied", "plain", "late"];
@@ -342,7 +342,7 @@ fn unreadable_and_missing_objects_are_reported() {
         .write("files/domains.csv", "name,expiry,registrar\na.moved,2121-01-01,alpha\nb.moved,never,alpha\n");
     let check = |files: &str, expected: &str| {
         for step in
-            ["try", "run --reason test", "run --without-refused --reason test", "compare --reason test"]
+            ["dry-run", "run --reason test", "run --skip-refused --reason test", "compare --reason test"]
         {
             let output = workspace.fail(&format!("namingo-admin import {step} {files} --without-contacts"));
             assert!(output.contains(expected), "{step}: {output}");
@@ -350,7 +350,7 @@ fn unreadable_and_missing_objects_are_reported() {
     };
     check("files", "domains.csv:3");
 
-    workspace.run("namingo-admin export short --form deposit --zone moved --reason test");
+    workspace.run("namingo-admin export short --format deposit --tld moved --reason test");
     let deposit = workspace.read("short/deposit.xml").replace("rdeDomain-1.0\">1<", "rdeDomain-1.0\">2<");
     workspace.write("short/deposit.xml", &deposit);
     check("short", "announces 2, but the deposit has only 1");
@@ -368,7 +368,7 @@ fn tld_export_has_price_classes_and_hosts_of_other_tlds() {
         "host create used.b.stays --registrar alpha --address 192.0.2.1 --reason test",
         "host create idle.b.stays --registrar alpha --address 192.0.2.2 --reason test",
         "domain update a.moved --add-ns used.b.stays --reason test",
-        "export copy --zone moved --without-contacts --reason test",
+        "export copy --tld moved --without-contacts --reason test",
     ] {
         workspace.run(&format!("namingo-admin {line}"));
     }

@@ -161,7 +161,7 @@ fn the_bounces_and_refusals_of_a_real_exim_mark_the_address() {
         // Postfix puts this line before a message that it pipes to a program.
         fs::write(&file, format!("From MAILER-DAEMON  Mon Mar  1 12:00:00 2027\n{bounce}")).unwrap();
         let mut command = Command::new(program("namingo-admin"));
-        command.arg("--data-dir").arg(&registry.data_dir).args(["mail", "returned"]);
+        command.arg("--data-dir").arg(&registry.data_dir).args(["mail", "bounce"]);
         let output = command.stdin(fs::File::open(&file).unwrap()).output().unwrap();
         let expected = format!("the e-mail address of h-{name} no longer counts\n");
         assert_eq!(String::from_utf8_lossy(&output.stdout), expected, "{output:?} {bounce}");
@@ -169,7 +169,7 @@ fn the_bounces_and_refusals_of_a_real_exim_mark_the_address() {
     let mail = mails.iter().find(|mail| mail.contains("Envelope-to: by-hand@")).unwrap();
     let printed = admin_args(
         &registry,
-        &["mail", "returned", "--message-id", header(mail, "Message-ID"), "--status", "5.4.4"],
+        &["mail", "bounce", "--message-id", header(mail, "Message-ID"), "--status", "5.4.4"],
     );
     assert!(printed.contains("h-by-hand no longer counts"), "{printed}");
 

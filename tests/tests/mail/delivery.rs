@@ -116,13 +116,11 @@ fn each_mail_arrives_once_while_leaders_are_killed() {
 
     // a returned mail is reported as a mail server would do it
     let mail = mails.iter().find(|mail| header(mail, "To").contains("secret-1@")).unwrap();
-    let returned = ["mail", "returned", "--message-id", header(mail, "Message-ID")];
+    let returned = ["mail", "bounce", "--message-id", header(mail, "Message-ID")];
     let output = registry.admin(node, &returned);
     assert!(output.contains("h-name-1"), "{output}");
-    let forged = registry.admin(
-        node,
-        &["mail", "returned", "--message-id", "1.0.0.00000000000000000000000000000000@a.example"],
-    );
+    let forged = registry
+        .admin(node, &["mail", "bounce", "--message-id", "1.0.0.00000000000000000000000000000000@a.example"]);
     assert!(forged.contains("nothing to do"), "{forged}");
 
     // the server says at once that there is no such mailbox

@@ -21,17 +21,17 @@ pub fn after_a_month() -> TestCluster {
         registry.admin(1, &words.iter().map(String::as_str).collect::<Vec<_>>());
     };
     run(
-        "money seller --name Example_Registry --street 1_Quay --city Amsterdam --country NL --vat-id NL001234567B01 \
+        "billing seller --name Example_Registry --street 1_Quay --city Amsterdam --country NL --vat-id NL001234567B01 \
          --company-id 12345678 --rate 2027-01-01=21 --invoice-day 0",
     );
-    run("money account alpha EUR");
-    run("money pay alpha 250.00_EUR --reference bank-1");
+    run("billing account alpha EUR");
+    run("billing pay alpha 250.00_EUR --reference bank-1");
     registry.set_policy("example", &PRICES);
     for name in ["salt.example", "pepper.example", "thyme.example"] {
         registry.session(1, "alpha").register(name);
         run("clock advance 8d");
     }
-    run("money close 2027-03");
+    run("billing close 2027-03");
     registry
 }
 

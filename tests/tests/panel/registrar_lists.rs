@@ -26,8 +26,8 @@ fn fill(registry: &TestCluster, domains: usize) {
             });
         }
     });
-    admin_args(registry, &["money", "account", "alpha", "EUR"]);
-    admin_args(registry, &["money", "pay", "alpha", "30000.00 EUR", "--reference", "bank-1"]);
+    admin_args(registry, &["billing", "account", "alpha", "EUR"]);
+    admin_args(registry, &["billing", "pay", "alpha", "30000.00 EUR", "--reference", "bank-1"]);
     registry.set_policy("example", &PRICES);
     for number in 1..=domains / DOMAINS_PER_MESSAGE {
         admin_args(registry, &["domain", "hold", &name(number), "--reason", &format!("complaint {number}")]);

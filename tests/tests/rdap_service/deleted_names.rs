@@ -42,7 +42,7 @@ fn an_edge_serves_the_drop_list_by_itself() {
 #[test]
 fn the_drop_list_the_look_up_page_and_epp_agree_on_the_drop_fee() {
     let registry = TestCluster::start_with_fixed_clock(1, START);
-    admin_args(&registry, &["money", "account", "alpha", "EUR", "--limit", "1000.00"]);
+    admin_args(&registry, &["billing", "account", "alpha", "EUR", "--limit", "1000.00"]);
     let price =
         r#"[{ currency = "EUR", create = "9.00", renew = "9.00", transfer = "9.00", restore = "9.00" }]"#;
     let fee = r#"{ hours = 24, EUR = ["500.00", "100.00", "20.00"] }"#;

@@ -79,7 +79,7 @@ impl Launch {
         launch.add_tld("end", "sunrise", "end-date-sunrise", prices);
 
         for registrar in ["alpha", "beta"] {
-            launch.run(&format!("money account {registrar} EUR --limit 1000.00"));
+            launch.run(&format!("billing account {registrar} EUR --limit 1000.00"));
             launch.sessions.push(launch.cluster.session(1, registrar));
         }
         launch

@@ -30,7 +30,7 @@ fn import(registry: &TestCluster, tld: &str, count: usize, expiry: &str) {
     for step in ["run", "compare"] {
         admin_args(registry, &["import", step, folder.path().to_str().unwrap(), "--reason", "test"]);
     }
-    admin(registry, "import end 1 --reason test");
+    admin(registry, "import finish 1 --reason test");
 }
 
 fn zone(registry: &TestCluster, name: &str) -> Value {

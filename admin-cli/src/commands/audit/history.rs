@@ -40,7 +40,6 @@ pub enum HistoryCommand {
     Tld(ObjectArgs),
     /// A user's permissions and credentials.
     #[command(after_long_help = "Example:\n  namingo-admin history user ada")]
-    #[command(alias = "person")]
     User(ObjectArgs),
 }
 

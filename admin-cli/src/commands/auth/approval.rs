@@ -33,7 +33,6 @@ pub enum ApprovalCommand {
     Approve(GrantApproval),
     /// Reject a pending command. Its author can do this, too.
     #[command(after_long_help = "Example:\n  namingo-admin approval reject 3 --reason \"wrong price\"")]
-    #[command(alias = "refuse")]
     Reject(RejectApproval),
     /// Show or change which optional parts of four-eyes approval are on.
     ///

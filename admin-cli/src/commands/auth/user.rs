@@ -67,7 +67,6 @@ pub enum UserCommand {
     #[command(after_long_help = "Examples:\n  \
         namingo-admin user update max --role abuse\n  \
         namingo-admin user update max --until 2027-12-31")]
-    #[command(alias = "change")]
     Update(UpdateUser),
     /// Shut a user out at once, without approval.
     ///
@@ -102,14 +101,13 @@ pub enum UserCommand {
         /// The user
         name: String,
         /// Generate a new TOTP secret, too
-        #[arg(long, alias = "new-codes")]
+        #[arg(long)]
         reset_totp: bool,
         #[command(flatten)]
         source: PasswordArgs,
     },
     /// Print the current TOTP code, for users without a phone (works without a node).
     #[command(after_long_help = "Example:\n  namingo-admin user totp GEZDGNBVGY3TQOJQGEZDGNBVGY3TQOJQ")]
-    #[command(alias = "code")]
     Totp {
         /// The secret from `user add`; other users of this machine can see it in the list of processes
         #[arg(value_parser = argument_parsers::totp_secret)]
@@ -150,7 +148,6 @@ pub enum CertificateCommand {
     },
     /// Revoke a certificate at once, on all nodes and on open connections.
     #[command(after_long_help = "Example:\n  namingo-admin user certificate revoke ada 5f0c…")]
-    #[command(alias = "withdraw")]
     Revoke {
         /// The user
         name: String,

@@ -57,7 +57,6 @@ pub enum BillingCommand {
     #[command(
         after_long_help = "Example:\n  namingo-admin billing profile alpha --vat-id NL001234567B01 --group volume"
     )]
-    #[command(alias = "billing")]
     Profile(SetBillingProfile),
     /// Post a payment. Each bank reference is posted only once.
     ///
@@ -110,7 +109,6 @@ pub enum BillingCommand {
         namingo-admin billing adjust alpha \"50.00 EUR\" --reason \"outage of 12 February\"\n  \
         namingo-admin billing adjust alpha \"2.00 EUR\" --entry 1042.0.3 --reason \"agreed by telephone\"\n  \
         namingo-admin billing adjust alpha \"-2.00 EUR\" --entry 1057.0.0 --reason \"wrong name\"")]
-    #[command(alias = "book")]
     Adjust(AdjustArgs),
     /// The entries of an account as CSV, the newest first.
     ///
@@ -172,7 +170,6 @@ pub enum BillingCommand {
     #[command(after_long_help = "Examples:\n  \
         namingo-admin billing reconcile\n  \
         namingo-admin billing reconcile 2027-03")]
-    #[command(alias = "check")]
     Reconcile(month_end::ReconcileArgs),
     /// Export all that a VAT return needs, as CSV: a row for each invoice or credit note and each of its tax rates.
     ///
@@ -224,7 +221,7 @@ pub struct AdjustArgs {
     #[arg(allow_hyphen_values = true)]
     amount: Option<String>,
     /// The charge to refund in part, or the manual entry to reverse, from the "entry" column of a statement
-    #[arg(long = "entry", alias = "of", value_name = "ENTRY")]
+    #[arg(long = "entry", value_name = "ENTRY")]
     of: Option<String>,
     /// A CSV or .xlsx file with the columns REGISTRAR,AMOUNT,CURRENCY and optionally ENTRY, "-" for standard input:
     /// all are posted, or none

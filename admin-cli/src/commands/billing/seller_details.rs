@@ -36,7 +36,7 @@ pub struct SellerArgs {
     #[arg(long, value_name = "DAY=PERCENT")]
     rate: Vec<String>,
     /// What one user may post in a day without approval, as "50.00 EUR"; once for each currency
-    #[arg(long = "approval-threshold", alias = "alone", value_name = "AMOUNT")]
+    #[arg(long = "approval-threshold", value_name = "AMOUNT")]
     alone: Vec<String>,
     /// The day on which the previous month is closed automatically, 1 to 28; 0 for never [at first: 2]
     #[arg(long, value_name = "DAY")]

@@ -10,7 +10,7 @@ pub struct ChargeArgs {
     #[arg(long, value_name = "TEXT")]
     reason: Option<String>,
     /// Waive the fee, for this reason. A waiver needs four-eyes approval
-    #[arg(long, alias = "free", value_name = "REASON")]
+    #[arg(long, value_name = "REASON")]
     waive_fee: Option<String>,
 }
 

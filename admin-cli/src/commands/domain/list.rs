@@ -21,7 +21,7 @@ use registry::{
 const LIMIT_DEFAULT: u32 = 100;
 
 #[derive(Debug, Args)]
-#[command(mut_arg("limit", |arg| arg.alias("rows").help("How many to list at most [default: 100]")))]
+#[command(mut_arg("limit", |arg| arg.help("How many to list at most [default: 100]")))]
 pub struct ListArgs {
     #[command(flatten)]
     filter: DomainCriteria,

@@ -154,7 +154,6 @@ pub enum DomainCommand {
     /// free.
     #[command(after_long_help = "Example:\n  \
         namingo-admin domain set-class shop.example --to standard --reason \"listed as premium by mistake\"")]
-    #[command(alias = "class")]
     SetClass(SetPriceClass),
     /// Exempt a domain from expiry, or end that.
     ///
@@ -183,7 +182,7 @@ pub struct CreateDomainArgs {
     #[arg(long, value_name = "HANDLE")]
     tech: Vec<String>,
     /// Waive the fee, for this reason. A waiver needs four-eyes approval
-    #[arg(long, alias = "free", value_name = "REASON", conflicts_with = "reason")]
+    #[arg(long, value_name = "REASON", conflicts_with = "reason")]
     waive_fee: Option<String>,
 }
 

@@ -32,10 +32,10 @@ pub struct ExportArgs {
     /// A new folder for the files
     folder: PathBuf,
     /// The format
-    #[arg(long = "format", alias = "form", value_name = "FORMAT", value_enum, default_value_t = ExportFormat::Plain)]
+    #[arg(long = "format", value_name = "FORMAT", value_enum, default_value_t = ExportFormat::Plain)]
     form: ExportFormat,
     /// Only this TLD. A deposit has one [default: all]
-    #[arg(long = "tld", alias = "zone", value_name = "TLD")]
+    #[arg(long = "tld", value_name = "TLD")]
     zone: Vec<String>,
     /// Leave out contacts, so that the copy has no personal data
     #[arg(long)]

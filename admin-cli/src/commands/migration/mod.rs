@@ -61,7 +61,6 @@ pub enum ImportCommand {
         namingo-admin import dry-run example.zone --default-registrar nic --default-expiry 2030-01-31\n  \
         namingo-admin import dry-run names.xlsx --delegations example.zone --default-registrar nic\n  \
         namingo-admin import dry-run files --tld example --list refused.txt")]
-    #[command(alias = "try")]
     DryRun(SourceArgs),
     /// Import the files. After an interruption, run the same command to continue.
     ///
@@ -77,7 +76,6 @@ pub enum ImportCommand {
     ///
     /// An interrupted import is refused. One that `move start` began ends with `move open`.
     #[command(after_long_help = "Example:\n  namingo-admin import finish 1 --reason \"all names are here\"")]
-    #[command(alias = "end")]
     Finish(FinishImport),
     /// List all imports, the newest first.
     #[command(after_long_help = "Example:\n  namingo-admin import list")]
@@ -95,7 +93,7 @@ pub struct SourceArgs {
     /// A deposit's .ryde or XML file, a folder, a sheet, or a zone file
     path: PathBuf,
     /// Only import this TLD [default: all TLDs that the files have]
-    #[arg(long = "tld", alias = "zone", value_name = "TLD", value_parser = crate::input::argument_parsers::name)]
+    #[arg(long = "tld", value_name = "TLD", value_parser = crate::input::argument_parsers::name)]
     zone: Vec<String>,
     /// Assign the objects of registrar OLD to registrar NEW
     #[arg(long, value_name = "OLD=NEW", value_parser = argument_parsers::registrar_mapping)]
@@ -107,7 +105,7 @@ pub struct SourceArgs {
     #[arg(long)]
     without_contacts: bool,
     /// Repair obvious errors in contacts: misplaced addresses and badly formatted telephone numbers
-    #[arg(long, alias = "mend")]
+    #[arg(long)]
     repair: bool,
     /// Write every refused object, or every mismatch of a comparison, to this file
     #[arg(long, value_name = "FILE")]

@@ -35,7 +35,7 @@ pub struct ImportArgs {
     #[arg(long)]
     pub(super) add_registrars: bool,
     /// If some objects are refused or some data can't be read, import the rest
-    #[arg(long, alias = "without-refused")]
+    #[arg(long)]
     pub(super) skip_refused: bool,
     /// The reason, kept in the journal
     #[arg(long, value_name = "TEXT")]

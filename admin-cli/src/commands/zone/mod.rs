@@ -80,7 +80,6 @@ pub enum ZoneCommand {
     Freeze(DecisionArgs),
     /// Resume publishing changes of a frozen zone.
     #[command(after_long_help = "Example:\n  namingo-admin zone unfreeze example")]
-    #[command(alias = "thaw")]
     Unfreeze(DecisionArgs),
     /// Raise a zone's serial after a restore, so that it exceeds the serials at the name servers.
     #[command(after_long_help = "Example:\n  namingo-admin zone raise-serial example --above 1800000417")]
@@ -158,7 +157,6 @@ pub enum ProviderCommand {
     #[command(after_long_help = "Examples:\n  \
         namingo-admin zone provider update quay --server 192.0.2.3:53\n  \
         namingo-admin zone provider update quay --extra-address 192.0.2.3=2001:db8::3")]
-    #[command(alias = "change")]
     Update {
         #[command(flatten)]
         provider: ProviderArgs,

@@ -14,17 +14,17 @@ fn imports_a_cocca_export() {
     let folder = TempDir::new().unwrap();
     assert_data_loss_fails(&registry, folder.path());
 
-    let (_, dry_run) = registry.try_admin(1, &["import", "try", FILES, "--mend"]);
+    let (_, dry_run) = registry.try_admin(1, &["import", "dry-run", FILES, "--repair"]);
     let expected =
         ["CoCCA export", "the column Billing E-mail", "domain_status_excluded is serverHold", "new ROIDs"];
     assert_has(&dry_run, &expected);
-    admin(&registry, &format!("import run {FILES} --mend --add-registrars --reason test"));
-    admin(&registry, &format!("import compare {FILES} --mend --reason test"));
-    let finished = admin(&registry, "import end 1 --reason test");
+    admin(&registry, &format!("import run {FILES} --repair --add-registrars --reason test"));
+    admin(&registry, &format!("import compare {FILES} --repair --reason test"));
+    let finished = admin(&registry, "import finish 1 --reason test");
     assert!(!finished.contains("billing account"), "a TLD without prices needs no accounts: {finished}");
 
     let copy = folder.path().join("copy");
-    admin(&registry, &format!("export {} --zone moved --reason test", copy.display()));
+    admin(&registry, &format!("export {} --tld moved --reason test", copy.display()));
     let domain = |name, parts: &[&str]| assert_row(&copy.join("domains.csv"), name, parts);
     let servers = "ns1.provider.moved ns.outside.invalid ns5.outside.invalid";
     let client = "clientDeleteProhibited clientTransferProhibited clientUpdateProhibited";
@@ -52,7 +52,7 @@ fn imports_a_cocca_export() {
 fn assert_data_loss_fails(registry: &TestCluster, folder: &Path) {
     let domains = "name,registrar_id,expiry_date,NameServer_1,key_tag\nsigned.moved,alpha,2028-01-01,,4711\n";
     fs::write(folder.join("Domains.csv"), domains).unwrap();
-    let output = registry.admin_refused(1, &["import", "try", folder.to_str().unwrap()]);
+    let output = registry.admin_refused(1, &["import", "dry-run", folder.to_str().unwrap()]);
     assert_has(&output, &["values in the column \"key_tag\"", "Domains.csv:2"]);
     assert!(!output.contains("Everything can"), "{output}");
 }

@@ -44,7 +44,7 @@ fn imports_from_the_php_version() {
     apply_policy(&registry, &files.join("moved.toml"));
     admin(&registry, &format!("import run {} --add-registrars --reason test", files.display()));
     admin(&registry, &format!("import compare {} --reason test", files.display()));
-    admin(&registry, "import end 1 --reason test");
+    admin(&registry, "import finish 1 --reason test");
     registrars_keep_their_data_and_access_rules(&registry, &files);
     domains_keep_their_values(&registry, folder.path());
     assert_authinfo_hash_authorizes_no_transfer(&registry, &database);
@@ -121,7 +121,7 @@ fn registrars_keep_their_data_and_access_rules(registry: &TestCluster, files: &P
 
 fn domains_keep_their_values(registry: &TestCluster, folder: &Path) {
     let copy = folder.join("copy");
-    admin(registry, &format!("export {} --zone moved --reason test", copy.display()));
+    admin(registry, &format!("export {} --tld moved --reason test", copy.display()));
     let check = |file: &str, name: &str, parts: &[&str]| assert_row(&copy.join(file), name, parts);
     let ds = format!("4711 13 2 {}", "A5".repeat(32));
     let links = "c-open,c-private,c-open c-private,c-open,ns.outside.invalid ns1.clear.moved";
@@ -165,7 +165,7 @@ fn domains_keep_their_values(registry: &TestCluster, folder: &Path) {
 }
 
 fn assert_authinfo_hash_authorizes_no_transfer(registry: &TestCluster, database: &MariaDb) {
-    admin(registry, "money account beta EUR --limit 100.00");
+    admin(registry, "billing account beta EUR --limit 100.00");
     let hash = database.sql("SELECT authinfo FROM registry.domain_authInfo WHERE domain_id = 1");
     assert!(hash.starts_with("sha256$"), "{hash}");
     let mut beta = registry.session(1, "beta");
