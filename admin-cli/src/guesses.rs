@@ -1,7 +1,6 @@
 //! Names the right command after a wrong command line whose meaning is clear, or else the nearest ones. In doubt, it
 //! names none.
 
-use crate::help_groups::REPEATED;
 use clap::{
     Command,
     error::{ContextKind, ContextValue},
@@ -297,14 +296,12 @@ fn nearest(program: &Command, typed: &[&str]) -> Option<String> {
     Some(format!("The nearest commands are:{}", String::from_iter(nearest.into_iter().map(line))))
 }
 
-/// The path and the description of each visible command that has no subcommands.
+/// The path and the description of each command that has no subcommands.
 fn leaves(program: &Command) -> Vec<(String, String)> {
     let mut found = Vec::new();
     let mut open = vec![(String::new(), program)];
     while let Some((path, command)) = open.pop() {
-        let is_repeated = |it: &Command| path.is_empty() && REPEATED.contains(&it.get_name());
-        let visible = command.get_subcommands().filter(|it| !it.is_hide_set() && !is_repeated(it));
-        open.extend(visible.map(|it| (format!("{path} {}", it.get_name()), it)));
+        open.extend(command.get_subcommands().map(|it| (format!("{path} {}", it.get_name()), it)));
         if !command.has_subcommands() {
             found.push((path, command.get_about().map(ToString::to_string).unwrap_or_default()));
         }

@@ -42,8 +42,6 @@ const GROUPS: &[(&str, &[&str])] = &[
     ),
     ("Audit", &["history", "journal", "epp-log", "alarm", "undo", "outcome"]),
 ];
-/// These only repeat commands of `billing`, `journal` and `outcome`, so no list has them. They keep their own help.
-pub const REPEATED: [&str; 4] = ["account", "invoice", "transaction", "audit"];
 /// The width of the column with the names in `-h` and in `--help`, and of a whole line.
 const COMMON_NAME_WIDTH: usize = 20;
 const NAME_WIDTH: usize = 17;
@@ -85,11 +83,7 @@ fn all_commands(program: &Command) -> String {
         text.push('\n');
     }
 
-    let is_other = |command: &&Command| {
-        let name = command.get_name();
-        let is_placed = REPEATED.contains(&name) || GROUPS.iter().any(|(_, names)| names.contains(&name));
-        !command.is_hide_set() && !is_placed
-    };
+    let is_other = |command: &&Command| GROUPS.iter().all(|(_, names)| !names.contains(&command.get_name()));
     let _ = writeln!(text, "{header}Other commands:{header:#}");
     text.extend(program.get_subcommands().filter(is_other).map(named_row));
     text.trim_end().to_owned()

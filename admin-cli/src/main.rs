@@ -127,15 +127,6 @@ enum Command {
     /// Accounts, payments, manual entries, statements and invoices.
     #[command(subcommand)]
     Billing(crate::commands::billing::BillingCommand),
-    /// The registrars' accounts: list or show them. `billing` changes them.
-    #[command(subcommand)]
-    Account(commands::billing::lists::AccountCommand),
-    /// Invoices and credit notes: list or show them. `billing close` issues them.
-    #[command(subcommand)]
-    Invoice(commands::billing::lists::InvoiceCommand),
-    /// Transactions from bank statements: list or show them. `billing import` adds them.
-    #[command(subcommand)]
-    Transaction(commands::billing::lists::TransactionCommand),
     /// The prices of the TLDs: list or show them.
     #[command(subcommand)]
     Price(commands::billing::price::PriceCommand),
@@ -222,9 +213,6 @@ enum Command {
     /// Earlier versions accepted them. This reads every object; ask a voter or a standby, because an edge has no keys.
     #[command(after_long_help = "Example:\n  namingo-admin invalid-values")]
     InvalidValues(output::list::ListOptions),
-    /// The audit log: list the commands in the journal, or show one.
-    #[command(subcommand)]
-    Audit(commands::audit::AuditCommand),
     /// The commands that registrars sent over EPP and the API: when each arrived, and its result.
     #[command(subcommand)]
     EppLog(commands::audit::epp_log::EppLogCommand),
@@ -353,11 +341,7 @@ async fn run(cli: Cli) -> Result<CommandOutput, CliError> {
         Command::Tld(command) => command.run(target).await,
         Command::Zone(command) => command.run(target).await,
         Command::Billing(command) => command.run(target).await,
-        Command::Account(command) => command.run(target).await,
-        Command::Invoice(command) => command.run(target).await,
-        Command::Transaction(command) => command.run(target).await,
         Command::Price(command) => command.run(target).await,
-        Command::Audit(command) => command.run(target).await,
         Command::EppLog(command) => command.run(target).await,
         Command::Report(command) => command.run(target).await,
         Command::Token(command) => command.run(target).await,

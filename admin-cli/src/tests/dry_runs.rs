@@ -136,7 +136,7 @@ async fn a_dry_run_changes_nothing_and_has_the_verdict_of_the_real_run() {
     let mut writes = 0;
     for line in lines.iter().filter(|line| is_self_contained(line)) {
         // This node runs no jobs, so there is nothing to wait for.
-        let line = line.replace(" --dry-run", "").replace(" --wait", "");
+        let line = line.trim_end_matches(" --wait").replace(" --dry-run", "");
         let is_its_command = |name: &str| format!("{line} ").starts_with(&format!("{name} "));
         let Some((name, (support, _))) = leaves.iter().find(|(name, _)| is_its_command(name)) else {
             continue;

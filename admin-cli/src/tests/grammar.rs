@@ -1,7 +1,7 @@
 //! The command tree has one grammar: `NOUN list`, `NOUN show`, `NOUN history`, and the same options for every list.
 
-use crate::{command_line, guesses};
-use clap::{Args, Command};
+use crate::{Cli, command_line, guesses};
+use clap::{Args, Command, Parser};
 
 /// Commands with subcommands that are no kind of object, by reason.
 const NO_OBJECTS: [(&str, &[&str]); 4] = [
@@ -143,7 +143,7 @@ fn a_guess_names_the_right_command() {
 }
 
 #[test]
-fn a_guess_names_no_hidden_command_and_none_that_only_sounds_alike() {
+fn a_guess_names_no_command_that_only_sounds_alike() {
     let program = command_line();
     for (guess, right, wrong) in [
         ("invoices", "billing invoices", "namingo-admin invoice"),
@@ -153,6 +153,17 @@ fn a_guess_names_no_hidden_command_and_none_that_only_sounds_alike() {
         let words: Vec<String> = guess.split(' ').map(str::to_owned).collect();
         let hint = guesses::hint(&program, &words).unwrap();
         assert!(hint.contains(right) && !hint.contains(wrong), "{guess}: {hint}");
+    }
+}
+
+#[test]
+fn a_note_can_be_given_as_a_reason() {
+    for command in ["registrar suspend alpha", "registrar freeze alpha", "tld reserve example nic"] {
+        let parse = |flag: &str| {
+            let line = format!("namingo-admin {command} {flag} text");
+            format!("{:?}", Cli::parse_from(line.split(' ')))
+        };
+        assert_eq!(parse("--reason"), parse("--note"));
     }
 }
 

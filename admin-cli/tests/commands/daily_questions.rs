@@ -44,7 +44,7 @@ async fn daily_questions_have_answers() {
     }
     assert!(!admin(&node, "domain list --expiring 14d").await.contains("shop.example"));
     assert_eq!(admin(&node, "status").await, admin(&node, "cluster status").await);
-    assert_eq!(run_on(&node, &["invoice", "list", "--registrar", "nobody"]).await.status, 1);
+    assert_eq!(run_on(&node, &["billing", "invoices", "--registrar", "nobody"]).await.status, 1);
 }
 
 #[tokio::test]
@@ -53,10 +53,10 @@ async fn a_span_counts_back_from_the_time_of_the_registry() {
     node.advance_ms(2 * HOUR_MS);
     node.register("later.example").await;
 
-    let output = run_on(&node, &["audit", "list", "--since", "1h"]).await;
+    let output = run_on(&node, &["journal", "--since", "1h"]).await;
     assert!(output.out.contains("later.example") && !output.out.contains("shop.example"), "{}", output.out);
     assert_eq!(output.err, format!("1h ago is {}\n", node.now().plus_ms(-HOUR_MS)));
-    let earlier = run_on(&node, &["audit", "list", "--since", "3h", "--until", "1h"]).await;
+    let earlier = run_on(&node, &["journal", "--since", "3h", "--until", "1h"]).await;
     assert!(
         earlier.out.contains("shop.example") && !earlier.out.contains("later.example"),
         "{}",

@@ -12,14 +12,6 @@ fn the_help_groups_the_commands_and_a_short_one_has_no_connection_options() {
         others.filter_map(|line| line.split(' ').nth(2)).filter(|name| !name.is_empty()).collect();
     assert_eq!(others, ["epp", "rst", "manual", "completion"], "give new commands a group in help_groups.rs");
 
-    for name in ["account", "invoice", "transaction", "audit"] {
-        assert!(!top.contains(&format!("\n  {name} ")), "{name} only repeats other commands");
-        assert!(
-            output(Path::new("/"), &[], &format!("{name} --help")).contains("list"),
-            "{name} still works"
-        );
-    }
-
     for line in ["-h", "--help", "doctor --help", "zone provider add --help"] {
         assert!(help(line).contains("--admin-cert-dir <DIR>"), "{line}");
     }

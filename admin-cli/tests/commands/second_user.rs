@@ -209,7 +209,7 @@ async fn the_audit_log_has_a_large_bulk_number_as_a_string_too() {
     let command = Command::DomainUpdate(update).in_bulk(Some(359_719_080_131_575_346));
     node.backend.run(command, Actor::Registrar(alpha), SvTrid { node: 7, boot: 7, seq: 1 }).unwrap();
 
-    assert_has(&as_root(&node, "audit list --json").await, &[r#""bulk_str": "359719080131575346""#]);
+    assert_has(&as_root(&node, "journal --json").await, &[r#""bulk_str": "359719080131575346""#]);
 }
 
 #[tokio::test]

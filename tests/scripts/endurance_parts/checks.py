@@ -14,7 +14,7 @@ from .report import check, counts, say
 
 def check_writes(cluster: Cluster, load: Load) -> None:
     for node in cluster.full_nodes:
-        rows = cluster.run("audit", "list", "--format", "jsonl", "--limit", "1000000000", node=node).splitlines()
+        rows = cluster.run("journal", "--format", "jsonl", "--limit", "1000000000", node=node).splitlines()
         done = {row["svtrid"] for row in map(json.loads, rows) if row["outcome"].startswith("done")}
         lost = [svtrid for svtrid in load.svtrids if svtrid not in done]
         check(not lost, f"the journal of node {node} lacks {len(lost)} acknowledged writes, such as {lost[:3]}")

@@ -10,8 +10,6 @@ use tests::test_cluster::program;
 
 pub const FILE: &str = "commands.txt";
 const PROGRAMS: [&str; 2] = ["namingo-admin", "namingo-node"];
-/// They repeat other commands, so no help lists them.
-const UNLISTED: [&str; 4] = ["account", "invoice", "transaction", "audit"];
 
 /// Returns the output of a command line that the parser accepts, or the first line of its error.
 fn parse(words: &[&str]) -> Result<String, String> {
@@ -81,10 +79,6 @@ pub fn record() -> Lines {
     let mut lines = Lines::new();
     for program in PROGRAMS {
         describe(&[program], &global_flags(program), &mut lines);
-    }
-    let global = global_flags("namingo-admin");
-    for command in UNLISTED {
-        describe(&["namingo-admin", command], &global, &mut lines);
     }
     lines
 }

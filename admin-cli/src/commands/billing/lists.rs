@@ -1,16 +1,12 @@
-//! `namingo-admin account …`, `invoice …` and `transaction …`, whose lists `billing` has too.
+//! `namingo-admin billing accounts`, `invoices` and `transactions`.
 
 use super::bank_statements;
-use crate::{
-    output::{
-        columns::{columns, or_dash},
-        list::{ListArgs, ListOptions, page_by_key, parse_cursor},
-        result::{CliError, CommandOutput},
-    },
-    target_node::TargetNode,
+use crate::output::{
+    columns::{columns, or_dash},
+    list::{ListArgs, page_by_key, parse_cursor},
+    result::{CliError, CommandOutput},
 };
 use admin::Client;
-use clap::Subcommand;
 use operations::{
     AccountView, INVOICES_LISTED_MAX, InvoiceDocument, InvoiceView, ListAccounts, ListBankTransactions,
     ListInvoices, Open, ShowInvoice, TRANSACTIONS_LISTED_MAX,
@@ -22,94 +18,6 @@ const ACCOUNT_HEADING: [&str; 8] =
 const INVOICE_HEADING: [&str; 11] =
     ["NUMBER", "REGISTRAR", "MONTH", "NET", "TAXED", "TAX", "TOTAL", "CORRECTS", "STATUS", "OPEN", "DUE"];
 
-#[derive(Debug, Subcommand)]
-pub enum AccountCommand {
-    /// List the registrars' balances and available credit.
-    #[command(after_long_help = "Example:\n  namingo-admin account list --format csv")]
-    List(ListArgs<ListAccounts>),
-    /// Show an account. `billing statement` has its entries.
-    #[command(after_long_help = "Example:\n  namingo-admin account show alpha EUR")]
-    Show {
-        /// The registrar, by clID
-        registrar: String,
-        /// The currency of the account
-        currency: String,
-    },
-}
-
-#[derive(Debug, Subcommand)]
-pub enum InvoiceCommand {
-    /// List invoices, the newest first, 100 by default.
-    #[command(after_long_help = "Example:\n  namingo-admin invoice list --unpaid")]
-    List(ListArgs<ListInvoices>),
-    /// Show an invoice or a credit note. `billing invoice` writes its XML or PDF.
-    #[command(after_long_help = "Example:\n  namingo-admin invoice show 2027-000123")]
-    Show(ShowInvoice),
-}
-
-#[derive(Debug, Subcommand)]
-pub enum TransactionCommand {
-    /// List the transactions, the newest first, 100 by default.
-    #[command(after_long_help = "Example:\n  namingo-admin transaction list --unassigned")]
-    List(ListArgs<ListBankTransactions>),
-    /// Show a transaction.
-    #[command(after_long_help = "Example:\n  namingo-admin transaction show 17")]
-    Show {
-        /// Its number
-        number: u64,
-    },
-}
-
-impl AccountCommand {
-    pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
-        let client = target.client()?;
-        match self {
-            AccountCommand::List(args) => accounts(&client, &args).await,
-            AccountCommand::Show { registrar, currency } => {
-                let mut all = client.call(&ListAccounts { registrar: Some(registrar.clone()) }).await?;
-                all.retain(|account| account.balance.ends_with(&format!(" {}", currency.to_uppercase())));
-                let Some(account) = all.first() else {
-                    return Err(CliError::Failed(format!("{registrar} has no account in {currency}")));
-                };
-                ListOptions::only(account.registrar.clone()).show(all, ACCOUNT_HEADING, account_row)
-            }
-        }
-    }
-}
-
-impl InvoiceCommand {
-    pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
-        let client = target.client()?;
-        match self {
-            InvoiceCommand::List(args) => invoices(&client, with_limit(args, INVOICES_LISTED_MAX)).await,
-            InvoiceCommand::Show(request) => {
-                let invoice = fetch_invoice(&client, &request).await?.invoice;
-                ListOptions::only(invoice.number.clone()).show(vec![invoice], INVOICE_HEADING, invoice_row)
-            }
-        }
-    }
-}
-
-impl TransactionCommand {
-    pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
-        let client = target.client()?;
-        match self {
-            TransactionCommand::List(args) => {
-                transactions(&client, with_limit(args, TRANSACTIONS_LISTED_MAX)).await
-            }
-            TransactionCommand::Show { number } => {
-                let request = ListBankTransactions { unassigned: false, before: number.checked_add(1) };
-                let page = client.call(&request).await?;
-                ListOptions::only(number.to_string()).show(
-                    page,
-                    bank_statements::HEADING,
-                    bank_statements::row,
-                )
-            }
-        }
-    }
-}
-
 /// Says on standard error if a corrected invoice replaces it.
 pub async fn fetch_invoice(client: &Client, request: &ShowInvoice) -> Result<InvoiceDocument, CliError> {
     let found = client.call(request).await?;
@@ -117,12 +25,6 @@ pub async fn fetch_invoice(client: &Client, request: &ShowInvoice) -> Result<Inv
         crate::output::note(&format!("The corrected invoice {newer} replaces {}.", found.invoice.number));
     }
     Ok(found)
-}
-
-/// With a limit, a list that is cut names `--cursor`, and says so with `--json` too.
-fn with_limit<R: clap::Args>(mut args: ListArgs<R>, default: usize) -> ListArgs<R> {
-    args.options.limit = args.options.limit.or(u32::try_from(default).ok());
-    args
 }
 
 pub async fn accounts(client: &Client, args: &ListArgs<ListAccounts>) -> Result<CommandOutput, CliError> {

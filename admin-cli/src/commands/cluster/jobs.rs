@@ -1,7 +1,7 @@
 //! `namingo-admin jobs …`: background jobs.
 
 use crate::{
-    commands::backup::restore_hold::{self, RestoreHoldCommand},
+    commands::backup::restore_hold,
     output::{
         columns::columns,
         result::{CliError, CommandOutput},
@@ -16,12 +16,6 @@ pub enum JobsCommand {
     /// Show the background jobs of all nodes with their last errors, and whether there is a restore hold.
     #[command(after_long_help = "Example:\n  namingo-admin jobs status")]
     Status,
-    /// The earlier name of `restore-hold resume`.
-    #[command(hide = true, after_long_help = "Example:\n  namingo-admin restore-hold resume")]
-    Resume,
-    /// The earlier name of `restore-hold discard`.
-    #[command(hide = true, after_long_help = "Example:\n  namingo-admin restore-hold discard")]
-    Discard,
 }
 
 impl JobsCommand {
@@ -31,8 +25,6 @@ impl JobsCommand {
                 let status = target.client()?.call(&ShowJobs {}).await?;
                 CommandOutput::new(&status, restore_hold::render(&status) + &render_jobs(&status))
             }
-            JobsCommand::Resume => RestoreHoldCommand::Resume.run(target).await,
-            JobsCommand::Discard => RestoreHoldCommand::Discard.run(target).await,
         }
     }
 }
