@@ -207,11 +207,10 @@ pub struct ShowRegistryLock {
 }
 
 /// Lists at most 1000 registry locks and requests for them, by name.
-#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct ListRegistryLocks {
     /// Begin after this domain, for the next page
-    #[arg(long, value_name = "DOMAIN")]
     pub after: Option<String>,
 }
 

@@ -158,7 +158,7 @@ impl UndoCommand {
                     let page = client.call(&ListBulkJobs { before, limit: Some(wanted) }).await?;
                     Ok((page.jobs, page.next.map(|next| next.to_string())))
                 };
-                let (jobs, list) = options.fetch(None, 100, page).await?;
+                let (jobs, list) = options.fetch(100, page).await?;
                 let heading =
                     ["NUMBER", "KIND", "REGISTRAR", "AUTHOR", "STARTED", "STATE", "CHANGED", "LEFT"];
                 list.rows(heading, &jobs, job_row).if_empty("There are no bulk jobs.").output(&jobs)
@@ -196,7 +196,7 @@ async fn show(
         let details = client.call(&ShowBulkJob { number, only_left, after, limit: Some(wanted) }).await?;
         Ok((details.items, details.next.map(|next| next.to_string())))
     };
-    let (items, list) = options.fetch(None, 100, page).await?;
+    let (items, list) = options.fetch(100, page).await?;
     let about = KeyValues::default()
         .with("number", &number)
         .with("kind", &job.kind)

@@ -259,8 +259,8 @@ fn source(case: &DomainCaseView) -> String {
 async fn list_cases(client: &Client, args: ListArgs<ListDomainCases>) -> Result<CommandOutput, CliError> {
     let ListArgs { mut request, options } = args;
     let (cases, list) = options
-        .fetch(None, CASES_LISTED_MAX, async |from, wanted| {
-            request.skip = from.as_deref().map(parse_cursor::<usize>).transpose()?.or(request.skip);
+        .fetch(CASES_LISTED_MAX, async |from, wanted| {
+            request.skip = from.as_deref().map(parse_cursor::<usize>).transpose()?;
             let mut cases = client.call(&request).await?;
             let has_more = cases.len() > wanted || cases.len() == CASES_LISTED_MAX;
             cases.truncate(wanted);
@@ -284,7 +284,6 @@ async fn list_cases(client: &Client, args: ListArgs<ListDomainCases>) -> Result<
 
     list.rows(["CASE", "CATEGORY", "DOMAINS", "SOURCE", "STATE", "DUE"], &cases, row)
         .if_empty("there are no such cases; `--queue all` lists every case")
-        .own_hint(|next| format!("There may be more: add `--skip {next}`."))
         .output(&cases)
 }
 

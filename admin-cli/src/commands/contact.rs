@@ -141,7 +141,7 @@ async fn update(client: &Client, request: UpdateContact, what: &str) -> Result<C
 async fn list(client: &Client, args: ListArgs<ListContacts>) -> Result<CommandOutput, CliError> {
     let ListArgs { request, options } = args;
     let (contacts, list) = options
-        .fetch(None, OBJECTS_LISTED_DEFAULT, async |from, wanted| {
+        .fetch(OBJECTS_LISTED_DEFAULT, async |from, wanted| {
             let page = client.call(&ListContacts { from, most: Some(wanted), ..request.clone() }).await?;
             Ok((page.contacts, page.next))
         })
@@ -160,7 +160,7 @@ async fn search(client: &Client, args: &ListArgs<SearchContacts>) -> Result<Comm
         is_incomplete |= page.partial && page.next.is_none();
         Ok((page.contacts, page.next))
     };
-    let (contacts, list) = args.options.fetch(None, ContactSearch::FOUND_MAX, request).await?;
+    let (contacts, list) = args.options.fetch(ContactSearch::FOUND_MAX, request).await?;
     let next = list.next.clone();
     let found = ContactsFound { contacts, partial: is_incomplete || next.is_some(), next };
 
@@ -178,9 +178,6 @@ async fn search(client: &Client, args: &ListArgs<SearchContacts>) -> Result<Comm
     let mut output = list
         .rows(["CONTACT", "REGISTRAR", "DOMAINS"], &found.contacts, row)
         .blocks(blocks)
-        .own_hint(|next| {
-            format!("there may be more; add a word to narrow the search, or use --cursor {next}\n")
-        })
         .partial(found.partial, "there may be more; add a word to narrow the search")
         .output(&found)?;
 

@@ -74,7 +74,7 @@ impl HostCommand {
 async fn list(client: &Client, args: ListArgs<ListHosts>) -> Result<CommandOutput, CliError> {
     let ListArgs { request, options } = args;
     let (hosts, list) = options
-        .fetch(None, OBJECTS_LISTED_DEFAULT, async |from, wanted| {
+        .fetch(OBJECTS_LISTED_DEFAULT, async |from, wanted| {
             let page = client.call(&ListHosts { from, most: Some(wanted), ..request.clone() }).await?;
             Ok((page.hosts, page.next))
         })

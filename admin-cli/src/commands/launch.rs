@@ -99,7 +99,7 @@ async fn list(
 ) -> Result<CommandOutput, CliError> {
     let ListArgs { mut request, options } = args;
     let (all, list) = options
-        .fetch(None, usize::MAX, async |from, _| {
+        .fetch(usize::MAX, async |from, _| {
             request.from = from.as_deref().map_or(Ok(0), parse_cursor)?;
             let page = client.call(&request).await?;
             Ok((page.applications, page.next.map(|next| next.to_string())))

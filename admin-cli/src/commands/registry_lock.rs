@@ -3,7 +3,7 @@
 use crate::{
     output::{
         columns::KeyValues,
-        list::{ListArgs, ListOptions, page_by_key},
+        list::{ListOptions, page_by_key},
         result::{CliError, CommandOutput},
     },
     target_node::TargetNode,
@@ -21,7 +21,7 @@ use registry::types::idn::both_forms;
 pub enum RegistryLockCommand {
     /// List the registry locks and the requests for them.
     #[command(after_long_help = "Example:\n  namingo-admin registry-lock list")]
-    List(ListArgs<ListRegistryLocks>),
+    List(ListOptions),
     /// Show the lock of a domain, with its contacts.
     #[command(after_long_help = "Example:\n  namingo-admin registry-lock show bank.example")]
     Show(ShowRegistryLock),
@@ -103,10 +103,9 @@ fn render_request(request: &LockRequestView) -> String {
     )
 }
 
-async fn list(client: &Client, args: ListArgs<ListRegistryLocks>) -> Result<CommandOutput, CliError> {
-    let ListArgs { request, options } = args;
+async fn list(client: &Client, options: ListOptions) -> Result<CommandOutput, CliError> {
     let (locks, list) = options
-        .fetch(request.after, LOCKS_LISTED_MAX, async |after, wanted| {
+        .fetch(LOCKS_LISTED_MAX, async |after, wanted| {
             let locks = client.call(&ListRegistryLocks { after }).await?;
             Ok(page_by_key(locks, wanted, LOCKS_LISTED_MAX, |lock| lock.name.clone()))
         })
@@ -114,7 +113,6 @@ async fn list(client: &Client, args: ListArgs<ListRegistryLocks>) -> Result<Comm
 
     list.rows(["DOMAIN", "REGISTRAR", "STATE", "REQUEST"], &locks, |lock| row(lock, &options))
         .if_empty("there are no registry locks")
-        .own_hint(|next| format!("There may be more: add `--after {next}`."))
         .output(&locks)
 }
 

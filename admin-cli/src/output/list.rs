@@ -161,15 +161,14 @@ impl ListOptions {
     }
 
     /// Requests pages until there are enough items, or no more. `request` gets where its page begins, and how many
-    /// items are wanted; it may return more or fewer. `start` and `default_limit` apply without the options.
+    /// items are wanted; it may return more or fewer. `default_limit` applies without `--limit`.
     pub async fn fetch<T>(
         &self,
-        start: Option<String>,
         default_limit: usize,
         mut request: impl AsyncFnMut(Option<String>, usize) -> Result<Page<T>, CliError>,
     ) -> Result<(Vec<T>, List<'_>), CliError> {
         let limit = self.limit.map_or(default_limit, |limit| limit as usize);
-        let (mut skip, mut start) = self.cursor.as_deref().map_or((0, start), decode_cursor);
+        let (mut skip, mut start) = self.cursor.as_deref().map_or((0, None), decode_cursor);
         let mut items = Vec::new();
         let next = loop {
             let wanted = skip.saturating_add(limit - items.len());
@@ -289,16 +288,6 @@ impl<'o> List<'o> {
     /// Lines above and below a table. The other formats have only rows.
     pub fn between(self, above: &str, below: &str) -> List<'o> {
         List { above: above.to_owned(), below: below.to_owned(), ..self }
-    }
-
-    /// For a list that also has a flag of its own to continue: the lines that name it. Without the options,
-    /// such a list prints what scripts know from earlier versions.
-    pub fn own_hint(mut self, lines: impl FnOnce(&str) -> String) -> List<'o> {
-        if let Some(next) = self.next.as_deref().filter(|_| self.options.is_default()) {
-            self.more = lines(next);
-            self.is_json_quiet = true;
-        }
-        self
     }
 
     /// `reply` is what `--json` prints.
@@ -429,7 +418,7 @@ mod tests {
             let mut seen = Vec::new();
             loop {
                 let (items, list) = options
-                    .fetch(None, 100, async |from, _| {
+                    .fetch(100, async |from, _| {
                         let start = from.map_or(0, |from| KEYS.iter().position(|key| *key == from).unwrap());
                         let page: Vec<&str> = KEYS.into_iter().skip(start).take(page_size).collect();
                         Ok((page, KEYS.get(start + page_size).map(|key| (*key).to_owned())))

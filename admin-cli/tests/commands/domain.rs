@@ -32,8 +32,8 @@ async fn shows_and_changes_a_domain() {
 
     let history = transcript(&node, &[&["history", "domain", "shop.example"]]).await;
     assert_eq!(history, include_str!("history.txt"));
-    let out = run_ok(&node, &["history", "domain", "shop.example", "--changes", "2"]).await;
-    assert!(out.ends_with("There are earlier changes: use --changes 10\n"), "{out}");
+    let out = run_ok(&node, &["history", "domain", "shop.example", "--limit", "2"]).await;
+    assert!(out.lines().last().unwrap().starts_with("There are more: use --cursor "), "{out}");
     let output = run_on(&node, &["history", "host", "ns1.shop.example"]).await;
     assert_eq!(
         (output.status, output.err.trim()),

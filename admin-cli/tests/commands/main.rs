@@ -194,7 +194,7 @@ async fn creates_domains_and_finds_outcomes() {
     let output = run_on(&node, &["outcome", &registered, "--since", "yesterday"]).await;
     assert!(output.status == 2 && output.err.contains("nor a number of days"), "{}", output.err);
 
-    let out = run_ok(&node, &["journal", "--rows", "1"]).await;
+    let out = run_ok(&node, &["journal", "--limit", "1"]).await;
     assert!(out.lines().nth(1).unwrap().contains("operator (owner of node 1)"), "{out}");
     assert!(out.contains("domain_create nic.example"), "{out}");
     let out = run_ok(&node, &["tld", "reserve", "example", "nic", "free"]).await;
@@ -313,7 +313,7 @@ async fn local_errors_are_reported_without_a_node() {
         &["cluster", "transfer-leader", "2", "--to", "3"],
         &["registrar", "create", "alpha", "--name", "x", "--password", "y", "--password-stdin"],
         &["domain", "create", "x.example", "--registrar", "alpha", "--ds", "nonsense"],
-        &["journal", "--rows", "0"],
+        &["journal", "--limit", "0"],
         &["domain", "transfer", "x.example", "--approve", "--reject", "--reason", "r"],
         &["domain", "transfer", "x.example", "--reason", "r"],
         &["domain", "update", "x.example", "--reason", "r"],

@@ -50,7 +50,7 @@ async fn control_characters_are_escaped_in_text_json_and_errors() {
         assert_harmless(&error);
         assert!(error.contains("[2J"), "{error}");
     }
-    let usage = run_on(&node, &["journal", "--rows", "\u{9b}\u{202e}"]).await;
+    let usage = run_on(&node, &["journal", "--limit", "\u{9b}\u{202e}"]).await;
     assert_harmless(&usage.err);
     assert_eq!((usage.status, usage.err.contains(r"\u{9b}\u{202e}")), (2, true), "{}", usage.err);
 }

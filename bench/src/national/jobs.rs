@@ -199,7 +199,7 @@ pub fn invoices(site: &mut Site) -> BenchResult {
     loop {
         let page = site.json(&line)?;
         let Some(last) = items(&page).last().and_then(|invoice| invoice["number"].as_str()) else { break };
-        line = format!("billing invoices --before {last}");
+        line = format!("billing invoices --cursor {last}");
         sum += items(&page).filter(|invoice| invoice["registrar"] == LARGE).filter_map(euros).sum::<u64>();
     }
     ensure_equal("the sum of the invoices", sum, site.population.large_names() * PRICE)

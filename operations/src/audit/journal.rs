@@ -21,11 +21,11 @@ use storage::View;
 #[serde(deny_unknown_fields)]
 pub struct SearchJournal {
     /// How many rows, at most 1000
-    #[arg(long, value_name = "N", default_value_t = 20, value_parser = clap::value_parser!(u16).range(1..=1000))]
+    #[arg(skip)]
     pub rows: u16,
     /// Only rows before this cursor: the end of the previous page, or a log index
     #[serde(default)]
-    #[arg(long, value_name = "CURSOR")]
+    #[arg(skip)]
     pub before: Option<JournalCursor>,
     /// From this time on: a date or an instant
     #[serde(default)]

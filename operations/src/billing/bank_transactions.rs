@@ -157,7 +157,7 @@ pub struct ListBankTransactions {
     pub unassigned: bool,
     /// Only those before this number, such as the last of the previous page
     #[serde(default)]
-    #[arg(long, value_name = "NUMBER")]
+    #[arg(skip)]
     pub before: Option<u64>,
 }
 

@@ -25,7 +25,7 @@ pub struct ListInvoices {
     pub credit_notes: bool,
     /// Only those before this number, such as the last of the previous page
     #[serde(default)]
-    #[arg(long, value_name = "NUMBER")]
+    #[arg(skip)]
     pub before: Option<String>,
     /// Only invoices that are open or overdue
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]

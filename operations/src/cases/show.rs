@@ -41,7 +41,7 @@ pub struct ListDomainCases {
     #[arg(long, value_name = "DOMAIN")]
     pub domain: Option<String>,
     /// Leave out this many cases, for the next page
-    #[arg(long, value_name = "N")]
+    #[arg(skip)]
     pub skip: Option<usize>,
 }
 

@@ -100,7 +100,7 @@ pub struct ListDelegationFindings {
     #[arg(long, value_name = "CLID")]
     pub registrar: Option<String>,
     /// Start after this domain
-    #[arg(long, value_name = "NAME")]
+    #[arg(skip)]
     pub after: Option<String>,
 }
 

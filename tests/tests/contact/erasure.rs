@@ -118,7 +118,7 @@ fn after_erasure_no_key_opens_the_former_data() {
     admin(&registry, "privacy request ada-new@person.example --reason ticket-1 --erase");
     assert_eq!(addresses(&readable(&registry)), ["bob-new", "bob", "eve"]);
     assert!(admin(&registry, then).contains("not kept, or erased"));
-    let journal = admin(&registry, "journal --rows 100");
+    let journal = admin(&registry, "journal --limit 100");
     assert_has(&journal, &["ticket-1", "court"]);
     assert_lacks(&journal, &["person.example"]);
 

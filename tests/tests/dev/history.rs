@@ -41,7 +41,7 @@ fn assert_no_alarm_in_the_ordinary_year(cluster: &TestCluster) {
     let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_millis() as i64;
     let until = Timestamp(now - 3 * DAY_MS);
     let kinds = "name_servers,glue,host_name,statuses,delete";
-    let found = admin_json(cluster, &format!("journal --kind {kinds} --rows 1000"));
+    let found = admin_json(cluster, &format!("journal --kind {kinds} --limit 1000"));
     let rows = found["rows"].as_array().unwrap();
     assert!(rows.len() >= 20 && found["next"].is_null(), "{} rows", rows.len());
     assert!(rows.iter().all(|row| row["mass_change_since"].is_null()), "{found}");
@@ -57,7 +57,7 @@ fn new_registry_has_a_year_of_history_and_a_short_first_screen() {
     assert_no_alarm_in_the_ordinary_year(&cluster);
     admin_json(&cluster, "billing reconcile");
     for command in ["domain_renew", "domain_transfer", "domain_delete", "bank_import"] {
-        let rows = &admin_json(&cluster, &format!("journal --command {command} --rows 20"))["rows"];
+        let rows = &admin_json(&cluster, &format!("journal --command {command} --limit 20"))["rows"];
         assert_eq!(rows.as_array().unwrap().len(), 20, "{command}");
     }
     let policy = cluster.admin(1, &["tld", "export", "town"]);

@@ -88,7 +88,7 @@ fn a_trace_follows_a_write_to_every_node_and_changes_nothing() {
     assert!(way.map(position).is_sorted(), "{trace}");
     assert!(position(format!("{leader} committed")) < position(format!("{own} answered")), "{trace}");
 
-    let journal = admin_json(&registry, "journal --rows 100");
+    let journal = admin_json(&registry, "journal --limit 100");
     assert!(
         journal["rows"].as_array().unwrap().iter().all(|row| row["index"] != trace["index"]),
         "{journal}"

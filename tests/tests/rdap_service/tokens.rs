@@ -67,7 +67,7 @@ fn a_ground_discloses_and_the_form_forwards_a_message() {
     let token = open_account(&registry);
     let ask = |query: &str| curl(&registry, &format!("{url}?{query}"), &["-H", &token]);
     let requests =
-        || admin_args(&registry, &["journal", "--json", "--rows", "1000"]).matches("disclosure_ask").count();
+        || admin_args(&registry, &["journal", "--json", "--limit", "1000"]).matches("disclosure_ask").count();
     let to_registrant = || -> Vec<String> {
         server.mails().into_iter().filter(|mail| header(mail, "To").contains("info@holder.example")).collect()
     };

@@ -87,7 +87,7 @@ fn assert_same_journal(registry: &TestCluster, answers: &Value) {
     let old = answers["journal"]["rows"].as_array().unwrap();
     let new = admin_json(
         registry,
-        &format!("journal --rows 1000 --before {}", old[0]["index"].as_u64().unwrap() + 1),
+        &format!("journal --limit 1000 --cursor {}", old[0]["index"].as_u64().unwrap() + 1),
     );
     let new = new["rows"].as_array().unwrap();
     assert_eq!(new.len(), old.len());

@@ -57,7 +57,7 @@ async fn search<'o>(
 ) -> Result<(EppLogPage, List<'o>), CliError> {
     let mut all = EppLogPage::default();
     let (commands, list) = options
-        .fetch(None, default_limit, async |cursor, wanted| {
+        .fetch(default_limit, async |cursor, wanted| {
             request.cursor = cursor;
             request.limit = Some(wanted);
             let page = client.call(&request).await?;

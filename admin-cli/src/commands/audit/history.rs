@@ -16,6 +16,8 @@ use operations::{
 };
 use std::fmt::Write;
 
+/// How many changes are listed without `--limit`.
+const LIMIT_DEFAULT: usize = 20;
 /// Indentation of lines below the one with the time.
 const INDENT: &str = "    ";
 
@@ -44,12 +46,10 @@ pub enum HistoryCommand {
 }
 
 #[derive(Debug, Args)]
+#[command(mut_arg("limit", |arg| arg.help("How many changes at most, the newest first [default: 20]")))]
 pub struct ObjectArgs {
     /// The name, handle or clID; deleted objects work, too
     name: String,
-    /// How many changes at most, the newest first
-    #[arg(long, value_name = "N", default_value_t = 20, value_parser = clap::value_parser!(u16).range(1..=10_000))]
-    changes: u16,
     #[command(flatten)]
     options: ListOptions,
 }
@@ -71,10 +71,9 @@ impl HistoryCommand {
 
 impl ObjectArgs {
     pub async fn run(self, client: &Client, kind: HistoryObjectKind) -> Result<CommandOutput, CliError> {
-        let max = usize::from(self.changes);
         let (entries, list) = self
             .options
-            .fetch(None, max, async |from, _| {
+            .fetch(LIMIT_DEFAULT, async |from, _| {
                 let page = client.call(&ShowHistory { kind, name: self.name.clone(), from }).await?;
                 Ok((page.entries, page.next))
             })
@@ -82,7 +81,6 @@ impl ObjectArgs {
 
         list.rows(["AT", "COMMAND", "OBJECT", "BY", "APPROVED BY", "REASON", "CHANGES"], &entries, row)
             .blocks(entries.iter().map(|entry| render_entry(entry, &self.name)).collect())
-            .own_hint(|_| format!("There are earlier changes: use --changes {}\n", max.saturating_mul(5)))
             .output(&entries)
     }
 }

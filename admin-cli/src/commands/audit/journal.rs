@@ -10,6 +10,8 @@ use crate::{
 use clap::Args;
 use operations::{JournalCursor, JournalRowView, JournalView, PositionedJournalRow, SearchJournal};
 
+/// How many rows are listed without `--limit`.
+const LIMIT_DEFAULT: usize = 20;
 /// The most rows that a node sends at once.
 const PAGE_ROWS: u16 = 1000;
 
@@ -23,6 +25,7 @@ const PAGE_ROWS: u16 = 1000;
     namingo-admin journal --registrar alpha --kind name_servers,delete --since 2026-11-24T09:00:00Z\n  \
     namingo-admin journal --command policy_set --object example --json\n  \
     namingo-admin journal --limit 100 --cursor 51234")]
+#[command(mut_arg("limit", |arg| arg.help("How many to list at most [default: 20]")))]
 pub struct JournalArgs {
     #[command(flatten)]
     request: SearchJournal,
@@ -51,13 +54,12 @@ pub(super) fn render_outcome(row: &JournalRowView) -> String {
 impl JournalArgs {
     pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
         let client = target.client()?;
-        let rows = usize::from(self.request.rows);
         let mut query = self.request;
         let (rows, list) = self
             .options
-            .fetch(None, rows, async |from, wanted| {
+            .fetch(LIMIT_DEFAULT, async |from, wanted| {
                 query.rows = u16::try_from(wanted).unwrap_or(u16::MAX).min(PAGE_ROWS);
-                query.before = from.map(JournalCursor::Text).or(query.before.take());
+                query.before = from.map(JournalCursor::Text);
                 let page = client.call(&query).await?;
                 Ok((page.rows, page.next))
             })
@@ -65,9 +67,7 @@ impl JournalArgs {
 
         let view = JournalView { rows, next: list.next.clone() };
         let heading = ["INDEX", "AT", "BY", "COMMAND", "OUTCOME", "SVTRID"];
-        list.rows(heading, &view.rows, |placed| table_row(placed, &self.options))
-            .own_hint(|next| format!("\nEarlier ones: --before {next}\n"))
-            .output(&view)
+        list.rows(heading, &view.rows, |placed| table_row(placed, &self.options)).output(&view)
     }
 }
 

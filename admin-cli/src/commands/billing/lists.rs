@@ -46,12 +46,12 @@ fn closed_note(account: &AccountView) -> String {
 pub async fn invoices(client: &Client, args: ListArgs<ListInvoices>) -> Result<CommandOutput, CliError> {
     let ListArgs { request, options } = args;
     let (all, list) = options
-        .fetch(request.before.clone(), INVOICES_LISTED_MAX, async |before, wanted| {
+        .fetch(INVOICES_LISTED_MAX, async |before, wanted| {
             let page = client.call(&ListInvoices { before, ..request.clone() }).await?;
             Ok(page_by_key(page, wanted, INVOICES_LISTED_MAX, |it| it.number.clone()))
         })
         .await?;
-    list.rows(INVOICE_HEADING, &all, invoice_row).own_hint(before_hint).output(&all)
+    list.rows(INVOICE_HEADING, &all, invoice_row).output(&all)
 }
 
 pub async fn transactions(
@@ -60,17 +60,13 @@ pub async fn transactions(
 ) -> Result<CommandOutput, CliError> {
     let ListArgs { mut request, options } = args;
     let (all, list) = options
-        .fetch(None, TRANSACTIONS_LISTED_MAX, async |from, wanted| {
-            request.before = from.as_deref().map(parse_cursor::<u64>).transpose()?.or(request.before);
+        .fetch(TRANSACTIONS_LISTED_MAX, async |from, wanted| {
+            request.before = from.as_deref().map(parse_cursor::<u64>).transpose()?;
             let page = client.call(&request).await?;
             Ok(page_by_key(page, wanted, TRANSACTIONS_LISTED_MAX, |it| or_dash(it.number)))
         })
         .await?;
-    list.rows(bank_statements::HEADING, &all, bank_statements::row).own_hint(before_hint).output(&all)
-}
-
-fn before_hint(next: &str) -> String {
-    format!("There may be more: use --before {next}\n")
+    list.rows(bank_statements::HEADING, &all, bank_statements::row).output(&all)
 }
 
 fn account_row(account: &AccountView) -> [String; 8] {

@@ -379,7 +379,7 @@ async fn part_of_statement(
     let mut request = args.request;
     let options = args.options.or_csv();
     let (entries, list) = options
-        .fetch(None, STATEMENT_LIMIT_DEFAULT, async |from, _| {
+        .fetch(STATEMENT_LIMIT_DEFAULT, async |from, _| {
             request.from = from;
             let page = client.call(&request).await?;
             Ok((page.entries, page.next))

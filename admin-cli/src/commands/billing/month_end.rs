@@ -153,7 +153,7 @@ pub async fn tax(client: &Client, args: ListArgs<ExportTax>) -> Result<CommandOu
     let options = args.options.or_csv();
     let mut warnings = Vec::new();
     let (rows, list) = options
-        .fetch(None, usize::MAX, async |from, _| {
+        .fetch(usize::MAX, async |from, _| {
             request.from = from;
             let page = client.call(&request).await?;
             warnings = page.warnings;

@@ -18,7 +18,7 @@ use registry::{
 };
 
 /// How many domains are listed without `--limit`.
-const LIMIT_DEFAULT: u32 = 100;
+const LIMIT_DEFAULT: usize = 100;
 
 #[derive(Debug, Args)]
 #[command(mut_arg("limit", |arg| arg.help("How many to list at most [default: 100]")))]
@@ -29,9 +29,6 @@ pub struct ListArgs {
     #[arg(long, value_name = "SPAN", num_args = 0..=1, default_missing_value = "30d")]
     #[arg(conflicts_with_all = ["expires_from", "expires_before"])]
     expiring: Option<TimeSpan>,
-    /// Start at this name
-    #[arg(long, value_name = "NAME")]
-    from: Option<String>,
     #[command(flatten)]
     options: ListOptions,
 }
@@ -63,12 +60,9 @@ impl ListArgs {
             filter.expires_before = Some(DateTime(now.after(span)));
         }
 
-        // `--limit` alone keeps the hint that names `--from`.
-        let limit = self.options.limit.unwrap_or(LIMIT_DEFAULT) as usize;
-        let options = ListOptions { limit: None, ..self.options };
-
+        let options = self.options;
         let (domains, list) = options
-            .fetch(self.from, limit, async |from, wanted| {
+            .fetch(LIMIT_DEFAULT, async |from, wanted| {
                 let most = Some(u16::try_from(wanted).unwrap_or(u16::MAX));
                 let page = client.call(&ListDomains { filter: filter.clone(), from, most }).await?;
                 Ok((page.domains, page.next))
@@ -77,7 +71,6 @@ impl ListArgs {
 
         let all = DomainListPage { domains, next: list.next.clone() };
         list.rows(["NAME", "REGISTRAR", "EXPIRES", "STATUS"], &all.domains, |it| row(it, &options))
-            .own_hint(|next| format!("There are more: use --from {next}\n"))
             .output(&all)
     }
 }

@@ -344,7 +344,7 @@ async fn show(
     }
 
     let (entries, list) = options
-        .fetch(None, usize::MAX, async |after, wanted| {
+        .fetch(usize::MAX, async |after, wanted| {
             let page = client.call(&ListLabels { name: request.name.clone(), after }).await?;
             let page_max = if page.more { page.marks.len() } else { usize::MAX };
             Ok(page_by_key(page.marks, wanted, page_max, |entry| entry.label.clone()))

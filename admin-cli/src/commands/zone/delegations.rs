@@ -81,7 +81,7 @@ async fn list(client: &Client, args: ListArgs<ListDelegationFindings>) -> Result
     let mut scan = None;
     let mut cds_opt_out = None;
     let (domains, list) = options
-        .fetch(request.after.clone(), FINDINGS_LISTED_MAX, async |after, wanted| {
+        .fetch(FINDINGS_LISTED_MAX, async |after, wanted| {
             let page =
                 client.call(&ListDelegationFindings { registrar: request.registrar.clone(), after }).await?;
             scan = page.scan;
@@ -110,7 +110,6 @@ async fn list(client: &Client, args: ListArgs<ListDelegationFindings>) -> Result
         it.findings.iter().map(|finding| row(finding.message.clone())).collect::<Vec<_>>()
     };
     list.row_groups(["DOMAIN", "REGISTRAR", "SINCE", "FINDING"], &page.domains, rows)
-        .own_hint(|next| format!("\nThere are more: add --after {next}\n"))
         .between("", &text)
         .output(&page)
 }

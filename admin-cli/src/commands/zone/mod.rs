@@ -277,7 +277,7 @@ async fn list_withheld(
 ) -> Result<CommandOutput, CliError> {
     let ListArgs { request, options } = args;
     let (names, list) = options
-        .fetch(None, WITHHELD_LISTED_MAX, async |after, wanted| {
+        .fetch(WITHHELD_LISTED_MAX, async |after, wanted| {
             let names = client.call(&ListWithheldNames { zone: request.zone.clone(), after }).await?;
             Ok(page_by_key(names, wanted, WITHHELD_LISTED_MAX, |it| it.name.clone()))
         })
