@@ -2,14 +2,14 @@
 
 use crate::output::{Progress, result::CliError};
 use admin::{CallError, Client};
-use operations::{ApiError, Operation, ProgressLine};
+use operations::{Operation, ProgressLine};
+use serde::de::DeserializeOwned;
 
-/// `streamed` and `plain` do the same. An older node knows only `plain`, which has a time limit.
-pub async fn call_with_progress<O: Operation>(
+/// `R` is the reply in the last line of the stream.
+pub async fn call_with_progress<R: DeserializeOwned>(
     client: &Client,
     streamed: &impl Operation<Reply = String>,
-    plain: &O,
-) -> Result<O::Reply, CliError> {
+) -> Result<R, CliError> {
     let mut progress = Progress::default();
     let mut line = Vec::new();
     let mut result = None;
@@ -19,7 +19,7 @@ pub async fn call_with_progress<O: Operation>(
             if !piece.ends_with(b"\n") {
                 continue;
             }
-            match serde_json::from_slice::<ProgressLine<O::Reply>>(&line)? {
+            match serde_json::from_slice::<ProgressLine<R>>(&line)? {
                 ProgressLine::Rows(rows) => progress.show(&format!("{rows} rows read")),
                 ProgressLine::Reply(reply) => result = Some(Ok(reply)),
                 ProgressLine::Error(error) => result = Some(Err(CallError::Failed(error))),
@@ -29,12 +29,6 @@ pub async fn call_with_progress<O: Operation>(
         Ok(())
     });
 
-    let reply = match sent.await {
-        Err(CallError::Failed(error)) if error.reason == ApiError::NO_SUCH_OPERATION => {
-            client.call(plain).await
-        }
-        Err(error) => Err(error),
-        Ok(()) => result.unwrap_or_else(|| Err(CallError::InvalidResponse("it has no result".into()))),
-    };
-    Ok(reply?)
+    sent.await?;
+    Ok(result.unwrap_or_else(|| Err(CallError::InvalidResponse("it has no result".into())))?)
 }

@@ -3,7 +3,7 @@
 use crate::{
     commands::{
         audit::history::{AsOfArgs, ObjectArgs, reveal_as_of},
-        domain::presets::{is_measure_unknown, with_lifting_commands},
+        domain::presets::with_lifting_commands,
     },
     output::{
         columns::{KeyValues, or_dash},
@@ -129,12 +129,10 @@ impl ContactCommand {
 }
 
 async fn update(client: &Client, request: UpdateContact, what: &str) -> Result<CommandOutput, CliError> {
-    let receipt = match client.call(&request).await {
-        Err(error) if is_measure_unknown(&error) => {
-            client.call(&UpdateContact { measure: None, ..request.clone() }).await?
-        }
-        result => result.map_err(|error| with_lifting_commands(error, "contact", &request.handle))?,
-    };
+    let receipt = client
+        .call(&request)
+        .await
+        .map_err(|error| with_lifting_commands(error, "contact", &request.handle))?;
     CommandOutput::receipt(&receipt, &format!("contact {} is {what}", request.handle))
 }
 

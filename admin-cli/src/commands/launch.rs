@@ -10,11 +10,11 @@ use crate::{
     },
     target_node::TargetNode,
 };
-use admin::{CallError, Client};
+use admin::Client;
 use clap::{Args, Subcommand};
 use operations::{
-    AllocateApplication, AllocateAuction, ApplicationView, AuctionChecked, AuctionWinner, CheckAuction,
-    ListApplications, RejectApplication,
+    AllocateApplication, AllocateAuction, ApplicationView, AuctionWinner, CheckAuction, ListApplications,
+    RejectApplication,
 };
 use registry::types::idn::both_forms;
 use spreadsheet::CsvCell;
@@ -145,7 +145,7 @@ impl UploadArgs {
         check
             .ensure_within_limit()
             .map_err(|error| CliError::Usage(table_file::located(&self.file, None, &error.message)))?;
-        let checked = check_auction(client, check).await?;
+        let checked = client.call(&check).await?;
 
         let mut errors = FileErrors::new(&self.file);
         for error in &checked.errors {
@@ -200,50 +200,5 @@ impl UploadArgs {
         }
         let text = format!("Allocated: {total}. Already allocated: {earlier}.");
         Ok(CommandOutput::new(&checked, text)?.with_warnings(&warnings))
-    }
-}
-
-/// A node of 0.4.0 refuses the other columns of a list of applications, so it gets the winners without them.
-async fn check_auction(client: &Client, mut check: CheckAuction) -> Result<AuctionChecked, CallError> {
-    let result = client.call(&check).await;
-    if !result.as_ref().is_err_and(refuses_columns) {
-        return result;
-    }
-
-    output::note("This node is too old to compare the file's other columns with the applications.");
-    for winner in &mut check.winners {
-        winner.columns.clear();
-    }
-    client.call(&check).await
-}
-
-fn refuses_columns(error: &CallError) -> bool {
-    let CallError::Failed(failure) = error else { return false };
-    failure.reason == "body" && failure.message.contains("unknown field `columns`")
-}
-
-#[cfg(test)]
-mod tests {
-    use super::{CallError, refuses_columns};
-    use operations::ApiError;
-    use serde::Deserialize;
-
-    /// A winner as 0.4.0 reads it, without its allocation.
-    #[derive(Debug, Deserialize)]
-    #[serde(deny_unknown_fields)]
-    struct ReleasedWinner {
-        #[serde(rename = "line")]
-        _line: usize,
-    }
-
-    fn refusal_of(body: &str) -> CallError {
-        let error = serde_json::from_str::<ReleasedWinner>(body).unwrap_err();
-        CallError::Failed(ApiError::bad_request("body", format!("application/check-auction: {error}")))
-    }
-
-    #[test]
-    fn only_an_older_node_is_asked_again_without_the_columns() {
-        assert!(refuses_columns(&refusal_of(r#"{"line": 2, "columns": {"registrar": "alpha"}}"#)));
-        assert!(!refuses_columns(&refusal_of(r#"{"line": "two"}"#)));
     }
 }

@@ -11,7 +11,7 @@ use crate::{
 use admin::CallError;
 use clap::Subcommand;
 use operations::{
-    EraseDataSubject, HoldingView, PersonalField, ShowDataSubject, ShowRegistrantHistory, ShowSettings,
+    HoldingView, PersonalField, Receipt, ShowDataSubject, ShowRegistrantHistory, ShowSettings,
     StreamDataSubject, StreamErasure, SubjectRecord, UpdateSettings,
 };
 use serde_json::json;
@@ -69,12 +69,12 @@ impl PrivacyCommand {
             PrivacyCommand::Request { subject, erase } => {
                 // The records are read first, because they can't be shown once they are erased.
                 let streamed = StreamDataSubject { subject: subject.clone() };
-                let records = call_with_progress(&client, &streamed, &subject).await?;
+                let records: Vec<SubjectRecord> = call_with_progress(&client, &streamed).await?;
                 let erasable = records.iter().filter(|record| record.retention_reason.is_none()).count();
                 let receipt = match erase && erasable > 0 {
                     true => {
-                        let streamed = StreamErasure { subject: subject.clone() };
-                        Some(call_with_progress(&client, &streamed, &EraseDataSubject { subject }).await?)
+                        let streamed = StreamErasure { subject };
+                        Some(call_with_progress::<Receipt>(&client, &streamed).await?)
                     }
                     false => None,
                 };

@@ -241,7 +241,7 @@ async fn a_report_for_one_tld_has_no_name_or_amount_of_another() {
 }
 
 #[tokio::test]
-async fn the_request_of_an_older_program_gets_no_new_column() {
+async fn the_ledger_has_periods_only_on_request() {
     let node = with_prices().await;
     let released = serde_json::json!({"billing": true, "personal_data": false, "reason": ""});
     let request: StreamReportRows = serde_json::from_value(released.clone()).unwrap();

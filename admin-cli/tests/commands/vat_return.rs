@@ -71,23 +71,14 @@ async fn a_late_payment_is_taxed_and_reconciled_on_its_day() {
 }
 
 #[tokio::test]
-async fn the_days_in_a_file_of_payments_are_ignored_below_level_9() {
-    for level in [8, 9] {
-        let node = Node::at_level(level).await;
-        node.create_registrars(&["alpha"]).await;
-        run_line(&node, "billing account alpha EUR").await;
-        let file = "registrar,amount,currency,reference,booking date\n\
-            alpha,1.00,EUR,B1,2026-12-30\nalpha,2.00,EUR,B2,01/02/2027";
-        fs::write(node.data_dir().join("paid.csv"), file).unwrap();
+async fn an_ambiguous_day_in_a_file_of_payments_is_refused() {
+    let node = start().await;
+    let file = "registrar,amount,currency,reference,booking date\n\
+        alpha,1.00,EUR,B1,2026-12-30\nalpha,2.00,EUR,B2,01/02/2027";
+    fs::write(node.data_dir().join("paid.csv"), file).unwrap();
 
-        let output = run_on(&node, &["billing", "pay", "--file", "paid.csv"]).await;
-        if level == 8 {
-            assert_has(&output.out, &["2 payments are posted"]);
-            assert_has(&output.err, &["its days are ignored"]);
-        } else {
-            assert_has(&output.err, &["paid.csv:3", "or remove the column of days", "Nothing was posted"]);
-        }
-    }
+    let error = error_of(&node, "billing pay --file paid.csv").await;
+    assert_has(&error, &["paid.csv:3", "or remove the column of days", "Nothing was posted"]);
 }
 
 #[tokio::test]
@@ -108,7 +99,7 @@ async fn the_export_warns_of_sales_that_count_with_a_later_advance() {
 }
 
 #[tokio::test]
-async fn sqlite_has_the_columns_of_the_export_but_not_for_older_programs() {
+async fn sqlite_has_the_columns_of_the_export_if_the_request_asks_for_tax() {
     let table = REPORT_TABLES.iter().find(|table| table.name == "tax").unwrap();
     assert!(Vec::from_iter(table.columns.iter().map(|column| column.name)).starts_with(&TAX_COLUMNS));
 

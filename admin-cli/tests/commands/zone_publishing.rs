@@ -197,7 +197,7 @@ async fn extra_addresses_stay_until_an_update_names_them() {
     );
     assert!(listed.contains("192.0.2.2:53 of quay also answers at: 192.0.2.9:53\n"), "{listed}");
 
-    // The client of 0.7.0 refuses a server with an unknown field.
+    // A reply has them in the provider.
     let providers = node.client.call(&operations::ListProviders {}).await.unwrap();
     assert!(!serde_json::to_string(&providers[0].servers).unwrap().contains("extra"));
 
@@ -218,15 +218,6 @@ async fn extra_addresses_stay_until_an_update_names_them() {
 
     run_line(&node, "zone provider update quay --extra-address 192.0.2.1=none").await;
     assert_eq!(run_line(&node, "zone provider list").await.matches("also answers").count(), 1);
-
-    // Without Raft, only a dry run checks the level.
-    let older = Node::at_level(7).await;
-    run_line(&older, "zone provider add quay").await;
-    let update = "zone provider update quay --dry-run --server 192.0.2.1:53";
-    run_line(&older, update).await;
-    let with_extra = format!("{update} --extra-address 192.0.2.1=2001:db8::1");
-    let output = run_on(&older, &Vec::from_iter(with_extra.split(' '))).await;
-    assert!(output.status == 1 && output.err.contains("level 8"), "{}", output.err);
 }
 
 #[tokio::test]

@@ -14,8 +14,8 @@ use admin::Client;
 use clap::Args;
 use config::command_hint;
 use operations::{
-    CloseMonth, Conversion, ExportTax, LatePaymentView, MonthReconciled, ReconcileLedger, ReconcileMonth,
-    ShowReport, StreamReconciliation, TAX_COLUMNS, TaxRowView,
+    CloseMonth, Conversion, ExportTax, LatePaymentView, MonthReconciled, ReconcileMonth, ShowReport,
+    StreamReconciliation, TAX_COLUMNS, TaxRowView,
 };
 use std::fmt::Write;
 
@@ -91,8 +91,7 @@ fn render_conversions(all: &[Conversion]) -> String {
 impl ReconcileArgs {
     pub async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
         let Some(month) = self.month else {
-            let discrepancies =
-                call_with_progress(client, &StreamReconciliation {}, &ReconcileLedger {}).await?;
+            let discrepancies: Vec<String> = call_with_progress(client, &StreamReconciliation {}).await?;
             let text = if discrepancies.is_empty() {
                 "the ledger balances".into()
             } else {

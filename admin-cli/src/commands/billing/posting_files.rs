@@ -91,29 +91,9 @@ fn has_lost_digits(reference: &str) -> bool {
     reference.split_once("E+").is_some_and(|(digits, exponent)| is_number(digits) && is_number(exponent))
 }
 
-/// Whether the cluster keeps the day of a payment. It checks a payment to find out, because a clerk may not read the
-/// cluster's status. Other errors are left to the calls that follow.
-async fn keeps_days(client: &Client) -> bool {
-    let payment = PostPayment {
-        registrar: String::new(),
-        amount: String::new(),
-        reference: String::new(),
-        day: Some(String::new()),
-    };
-    match client.call(&CheckPayments { payments: vec![payment] }).await {
-        Ok(refusals) => !refusals.iter().flatten().any(|refusal| refusal.ends_with("(level_needed)")),
-        Err(CallError::Failed(failure)) => {
-            failure.reason != "no_such_operation" && !failure.message.contains("unknown field `day`")
-        }
-        Err(_) => true,
-    }
-}
-
-fn read_payments(file: &Path, keeps_days: bool) -> Result<Vec<(u64, PostPayment)>, CliError> {
-    let columns = if keeps_days { layout(&[REFERENCE, DAY]) } else { layout(&[REFERENCE]) };
+fn read_payments(file: &Path) -> Result<Vec<(u64, PostPayment)>, CliError> {
     let mut seen = BTreeMap::new();
-    let mut drops_days = false;
-    let payments = table_file::read(file, &columns, NOTHING_POSTED, |row| {
+    table_file::read(file, &layout(&[REFERENCE, DAY]), NOTHING_POSTED, |row| {
         let Some((registrar, money)) = parse_row(file, row)? else { return Ok(None) };
         let reference = row.get("reference").to_owned();
         if reference.is_empty() {
@@ -129,21 +109,9 @@ fn read_payments(file: &Path, keeps_days: bool) -> Result<Vec<(u64, PostPayment)
             return Err(RowError::DuplicateReference { reference, first });
         }
 
-        let day = if keeps_days {
-            parse_day(row.get("day"))?
-        } else {
-            drops_days |= row.ignored().any(|(_, value)| operations::parse_day(value).is_ok());
-            None
-        };
+        let day = parse_day(row.get("day"))?;
         Ok(Some((row.line, PostPayment { registrar, amount: money.to_string(), reference, day })))
-    })?;
-
-    if drops_days {
-        let notice =
-            "its days are ignored, because below feature level 9 a payment has the day on which it is posted";
-        output::note(&located(file, None, &notice));
-    }
-    Ok(payments)
+    })
 }
 
 fn parse_day(text: &str) -> Result<Option<String>, RowError> {
@@ -165,16 +133,7 @@ async fn validate_payments(
     let mut errors = FileErrors::new(file);
     for part in payments.chunks(CheckPayments::PAYMENTS_MAX) {
         let check = CheckPayments { payments: part.iter().map(|(_, pay)| pay.clone()).collect() };
-        let refusals = match client.call(&check).await {
-            Err(CallError::Failed(failure)) if failure.reason == "no_such_operation" => {
-                output::note(
-                    "This node is too old to check the payments first. They are posted up to the first error.",
-                );
-                return Ok(());
-            }
-            result => result?,
-        };
-
+        let refusals = client.call(&check).await?;
         for ((line, _), refusal) in part.iter().zip(refusals) {
             if let Some(refusal) = refusal {
                 errors.add(Some(*line), &refusal);
@@ -187,7 +146,7 @@ async fn validate_payments(
 
 /// Posts the payments of a file. Those that are posted already are skipped, so it can be repeated.
 pub async fn post_payments(client: &Client, file: &Path) -> Result<CommandOutput, CliError> {
-    let payments = read_payments(file, keeps_days(client).await)?;
+    let payments = read_payments(file)?;
     validate_payments(client, file, &payments).await?;
     let mut posted = 0;
     let mut known = 0;

@@ -4,7 +4,7 @@ use crate::output::{
     columns::{KeyValues, or_dash},
     result::{CliError, CommandOutput},
 };
-use admin::{CallError, Client};
+use admin::Client;
 use clap::Args;
 use operations::{BankAccountView, DateTime, SetSeller, ShowSeller};
 
@@ -79,14 +79,7 @@ impl SellerArgs {
             return CommandOutput::new(&seller, render(&seller));
         }
 
-        let request = seller.clone().based_on(&old);
-        let receipt = match client.call(&request).await {
-            // A node of 0.7.0 can't check it, and has changed nothing.
-            Err(CallError::Failed(error)) if error.message.contains("unknown field `based_on`") => {
-                client.call(&seller).await?
-            }
-            result => result?,
-        };
+        let receipt = client.call(&seller.clone().based_on(&old)).await?;
         CommandOutput::new(&receipt, format!("{}changed (svTRID {})", render(&seller), receipt.svtrid))
     }
 

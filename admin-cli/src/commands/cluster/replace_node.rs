@@ -75,7 +75,6 @@ impl ReplaceNodeArgs {
             check_keys(&client, &replacement).await?;
         }
 
-        // A node of an earlier release refuses the dry run. It would not check that a majority remains.
         self.remove(&client, &status, true).await?;
         if !self.yes {
             return self.render_dry_run(&file);

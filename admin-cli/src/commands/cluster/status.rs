@@ -15,9 +15,8 @@ use operations::{
 };
 use std::{collections::BTreeSet, fmt::Write};
 
-/// A node of an older release sends the status without assessing it.
 pub async fn fetch(target: &TargetNode) -> Result<ClusterStatus, CliError> {
-    Ok(target.client()?.call(&ShowClusterStatus {}).await?.assessed())
+    Ok(target.client()?.call(&ShowClusterStatus {}).await?)
 }
 
 pub async fn show(target: &TargetNode) -> Result<CommandOutput, CliError> {

@@ -7,11 +7,6 @@ use clap::Args;
 use operations::{StatusPreset, UpdateDomain, command_hint::quote};
 use registry::restriction::{Cause, CauseKind, StaffMeasure};
 
-/// Whether the node is of a release without measures. It has changed nothing, and takes the plain list of statuses.
-pub fn is_measure_unknown(error: &CallError) -> bool {
-    matches!(error, CallError::Failed(error) if error.message.contains("unknown field `measure`"))
-}
-
 /// If other measures of staff keep a status, adds the commands that lift them. `noun` is `domain` or `contact`.
 pub fn with_lifting_commands(mut error: CallError, noun: &str, name: &str) -> CallError {
     if let CallError::Failed(failure) = &mut error
@@ -65,12 +60,8 @@ impl DomainArgs {
 
 /// Sends an update, and names the causes that keep a status which it removed.
 pub async fn update(client: &Client, request: UpdateDomain, what: &str) -> Result<CommandOutput, CliError> {
-    let changed = match client.call(&request).await {
-        Err(error) if is_measure_unknown(&error) => {
-            client.call(&UpdateDomain { measure: None, ..request.clone() }).await?
-        }
-        result => result.map_err(|error| with_lifting_commands(error, "domain", &request.name))?,
-    };
+    let changed =
+        client.call(&request).await.map_err(|error| with_lifting_commands(error, "domain", &request.name))?;
 
     let remaining = changed.domain.iter().flat_map(|domain| &domain.causes);
     let remaining = remaining.filter(|it| {

@@ -15,8 +15,6 @@ use tokio::{task::JoinHandle, time::sleep};
 /// How often a batch is sent again while the cluster has no leader, and the pause before that.
 const MAX_ATTEMPTS: u32 = 60;
 const RETRY_DELAY: Duration = Duration::from_secs(2);
-/// After this many refusals in a row, no batch is sent early. A node of 0.6.0 doesn't let one wait for its turn.
-const REFUSALS_MAX: u32 = 3;
 
 /// The location, kind and name of an object in a request.
 pub type SentObject = (FileLocation, RecordKind, String);
@@ -24,9 +22,6 @@ pub type SentObject = (FileLocation, RecordKind, String);
 pub struct BatchSender<'c> {
     client: &'c Client,
     pending: Option<PendingBatch>,
-    /// How many batches in a row were refused at their first attempt.
-    refusals: u32,
-    sends_ahead: bool,
     pub imported: u64,
 }
 
@@ -38,7 +33,7 @@ struct PendingBatch {
 
 impl BatchSender<'_> {
     pub fn new(client: &Client) -> BatchSender<'_> {
-        BatchSender { client, pending: None, sends_ahead: true, refusals: 0, imported: 0 }
+        BatchSender { client, pending: None, imported: 0 }
     }
 
     /// Returns once the previous batch is imported.
@@ -48,10 +43,6 @@ impl BatchSender<'_> {
         objects: Vec<SentObject>,
         refused: &mut ImportFindings,
     ) -> Result<(), CliError> {
-        if !self.sends_ahead {
-            self.flush(refused).await?;
-        }
-
         let request = Arc::new(request);
         let client = self.client.clone();
         let shared = request.clone();
@@ -67,15 +58,8 @@ impl BatchSender<'_> {
             return Ok(());
         };
         let reply = match first_attempt.await.map_err(|_| stopped())? {
-            Ok(reply) => {
-                self.refusals = 0;
-                reply
-            }
-            Err(error) => {
-                self.refusals += u32::from(!is_transient(&error));
-                self.sends_ahead &= self.refusals < REFUSALS_MAX;
-                send_with_retries(self.client, &request).await?
-            }
+            Ok(reply) => reply,
+            Err(_) => send_with_retries(self.client, &request).await?,
         };
 
         self.imported += request.objects.len().saturating_sub(reply.refused.len()) as u64;
@@ -151,34 +135,31 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_refused_batch_is_sent_again_and_three_in_a_row_end_sending_ahead() {
-        for (early, sends_ahead) in [([1, 2, 4], true), ([1, 2, 3], false)] {
-            let dir = tempfile::tempdir().unwrap();
-            let socket = dir.path().join("admin.sock");
-            let (accept, mut accepted) = mpsc::channel(100);
-            tokio::spawn(serve(UnixListener::bind(&socket).unwrap(), early.into(), accept));
+    async fn a_refused_batch_is_sent_again() {
+        let dir = tempfile::tempdir().unwrap();
+        let socket = dir.path().join("admin.sock");
+        let (accept, mut accepted) = mpsc::channel(100);
+        tokio::spawn(serve(UnixListener::bind(&socket).unwrap(), [1, 2, 3, 5].into(), accept));
 
-            let client = Client::socket(&socket);
-            let mut sender = BatchSender::new(&client);
-            let mut refused = ImportFindings::default();
-            for part in 0..BATCHES {
-                let batch = SendImportBatch {
-                    import: 1,
-                    part,
-                    objects: Vec::new(),
-                    name_servers: Vec::new(),
-                    origins: BTreeMap::new(),
-                    watermark: None,
-                };
-                assert!(sender.send(batch, Vec::new(), &mut refused).await.is_ok(), "batch {part}");
-            }
-            assert!(sender.flush(&mut refused).await.is_ok());
-
-            let mut parts = Vec::new();
-            accepted.recv_many(&mut parts, 100).await;
-            parts.sort_unstable();
-            assert_eq!(parts, Vec::from_iter(0..BATCHES));
-            assert_eq!(sender.sends_ahead, sends_ahead, "{early:?}");
+        let client = Client::socket(&socket);
+        let mut sender = BatchSender::new(&client);
+        let mut refused = ImportFindings::default();
+        for part in 0..BATCHES {
+            let batch = SendImportBatch {
+                import: 1,
+                part,
+                objects: Vec::new(),
+                name_servers: Vec::new(),
+                origins: BTreeMap::new(),
+                watermark: None,
+            };
+            assert!(sender.send(batch, Vec::new(), &mut refused).await.is_ok(), "batch {part}");
         }
+        assert!(sender.flush(&mut refused).await.is_ok());
+
+        let mut parts = Vec::new();
+        accepted.recv_many(&mut parts, 100).await;
+        parts.sort_unstable();
+        assert_eq!(parts, Vec::from_iter(0..BATCHES));
     }
 }

@@ -79,11 +79,6 @@ impl ExportArgs {
         receive(&client, &request, |piece| {
             match piece {
                 ExportItem::Head(head) => {
-                    if deposit && head.deposit.is_none() {
-                        return Err(CliError::Failed(
-                            "the node is too old for this program: use its own".into(),
-                        ));
-                    }
                     left_out.extend(head.left_out);
                     out = Some(RecordWriter::create(&self.folder, form, &head.deposit.unwrap_or_default())?);
                 }

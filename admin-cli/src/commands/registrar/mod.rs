@@ -219,10 +219,9 @@ impl RegistrarCommand {
 
 impl UpdateRegistrarArgs {
     fn into_request(self) -> Result<UpdateRegistrar, CliError> {
-        // Nodes of 0.2.0 don't know the field `certificate`, so --certificate is sent as "remove all, add one".
         let request = UpdateRegistrar {
-            no_certificate: self.request.no_certificate || self.certificate.is_some(),
-            add_certificate: self.certificate.filter(|text| !text.is_empty()).or(self.add_certificate),
+            certificate: self.certificate,
+            add_certificate: self.add_certificate,
             ..self.request
         };
         if request == (UpdateRegistrar { handle: request.handle.clone(), ..UpdateRegistrar::default() }) {

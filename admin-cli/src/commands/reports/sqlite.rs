@@ -63,15 +63,12 @@ enum ReportError {
     Layout,
     #[error("the node's response ended early")]
     Incomplete,
-    #[error("this node can't limit a report with --tld: use a node of version 0.7.0 or later")]
-    TldsUnsupported,
 }
 
 /// What a written report has.
 struct Summary {
     /// By table.
     rows: BTreeMap<&'static str, u64>,
-    has_periods: bool,
     omitted_tlds: Vec<String>,
 }
 
@@ -92,11 +89,10 @@ impl SqliteArgs {
             tlds: self.tlds,
             tax: true,
         };
-        let summary =
-            Box::pin(write_or_fall_back(client, request, &self.file)).await.map_err(|error| match error {
-                ReportError::Call(error) => CliError::Call(error),
-                other => CliError::Failed(format!("{name} was not written: {other}")),
-            })?;
+        let summary = Box::pin(write(client, &request, &self.file)).await.map_err(|error| match error {
+            ReportError::Call(error) => CliError::Call(error),
+            other => CliError::Failed(format!("{name} was not written: {other}")),
+        })?;
 
         let rows: Vec<_> =
             summary.rows.iter().map(|(table, count)| [(*table).to_owned(), count.to_string()]).collect();
@@ -104,21 +100,14 @@ impl SqliteArgs {
         if self.personal_data {
             text += "\nIt has personal data, which a later erasure doesn't reach.";
         }
-        if !summary.has_periods {
-            text += "\nThe node is older than 0.7.0, so the ledger has no periods, and manual refunds have no TLD.";
-        }
-        if !summary.rows.contains_key("tax") {
-            text += "\nThe node is older than 0.9.0, so the table tax is missing.";
-        }
         if !summary.omitted_tlds.is_empty() {
             text += &format!(
                 "\nThese inner TLDs are left out: {}. Add each with --tld.",
                 summary.omitted_tlds.join(", ")
             );
         }
-        let Summary { rows, has_periods, omitted_tlds } = summary;
-        let reply =
-            json!({ "file": name, "rows": rows, "has_periods": has_periods, "omitted_tlds": omitted_tlds });
+        let Summary { rows, omitted_tlds } = summary;
+        let reply = json!({ "file": name, "rows": rows, "has_periods": request.periods, "omitted_tlds": omitted_tlds });
         CommandOutput::new(&reply, text)
     }
 }
@@ -128,30 +117,6 @@ fn is_report(path: &Path) -> bool {
     path.is_file()
         && File::open(path).and_then(|file| file.read_exact_at(&mut id, 68)).is_ok()
         && id == APPLICATION_ID
-}
-
-/// A node of 0.8.0 has no table of tax. One of 0.6.0 also knows neither periods nor TLDs, and its full report must never
-/// pass for a limited one.
-async fn write_or_fall_back(
-    client: &Client,
-    mut request: StreamReportRows,
-    path: &Path,
-) -> Result<Summary, ReportError> {
-    loop {
-        let result = write(client, &request, path).await;
-        let Err(ReportError::Call(CallError::Failed(error))) = &result else { return result };
-        if request.tax && error.message.contains("unknown field `tax`") {
-            request.tax = false;
-        } else if request.periods && error.message.contains("unknown field `periods`") {
-            if !request.tlds.is_empty() {
-                return Err(ReportError::TldsUnsupported);
-            }
-            request.periods = false;
-            request.tax = false;
-        } else {
-            return result;
-        }
-    }
 }
 
 async fn write(client: &Client, request: &StreamReportRows, path: &Path) -> Result<Summary, ReportError> {
@@ -289,7 +254,7 @@ impl<'d> Loader<'d> {
             return Err(ReportError::Incomplete);
         }
         let rows = self.inserts.into_iter().map(|(table, (_, count))| (table, count)).collect();
-        Ok(Summary { rows, has_periods: request.periods, omitted_tlds: self.omitted_tlds })
+        Ok(Summary { rows, omitted_tlds: self.omitted_tlds })
     }
 
     fn add(&mut self, line: &[u8]) -> Result<(), ReportError> {

@@ -36,7 +36,7 @@ impl<'c> ListProgressWatcher<'c> {
         let mut before = None;
         loop {
             sleep(POLL_INTERVAL).await;
-            // nodes of 0.2.0 don't know this query
+            // The request itself reports a failure.
             let now = self.client.call(&self.query).await.unwrap_or_default();
             // progress that stands still belongs to another change
             if before.is_some_and(|before| before != now) && now.labels > 0 {

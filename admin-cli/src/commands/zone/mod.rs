@@ -183,7 +183,7 @@ pub struct ProviderArgs {
     #[arg(long, value_name = "ADDRESS:PORT")]
     secondary: Vec<String>,
     /// Other addresses of the server whose first address is SERVER, separated by commas. Ports are optional. SERVER=none
-    /// removes them. It needs feature level 8
+    /// removes them
     #[arg(long, value_name = "SERVER=ADDRESS")]
     extra_address: Vec<String>,
     /// Limit the provider to this zone. Repeat it for several

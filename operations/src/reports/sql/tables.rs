@@ -22,7 +22,7 @@ pub struct ReportColumn {
     pub is_optional: bool,
     /// Whether it has values only with personal data. Free text counts, because it can name people.
     pub is_personal: bool,
-    /// Whether it exists only on request, because programs of 0.6.0 refuse it. Such columns are the last of their table.
+    /// Whether it exists only on request. Such columns are the last of their table.
     is_period: bool,
     /// The table whose key it holds.
     pub references: Option<&'static str>,
@@ -344,7 +344,7 @@ pub const REPORT_TABLES: [ReportTable; 16] = [
     TAX,
 ];
 
-/// The tables that a request gets. Programs of 0.8.0 refuse the table `tax`.
+/// The tables that a request gets.
 pub fn report_tables(request: &StreamReportRows) -> Vec<ReportTable> {
     let tables = REPORT_TABLES.into_iter().filter(|table| request.tax || table.name != TAX.name);
     tables.map(|table| table.with_periods(request.periods)).collect()

@@ -80,7 +80,7 @@ fn cluster_status() -> ClusterStatus {
         ..fake_node::voter(id)
     };
     let status = fake_node::cluster_status("example", 3, vec![member(1, true), member(2, false)]);
-    ClusterStatus { cluster_id: CLUSTER_ID.into(), level: 1, ..status }
+    ClusterStatus { cluster_id: CLUSTER_ID.into(), level: 1, ..status.assessed() }
 }
 
 /// Nodes 1 and 2 vote, node 3 is an edge.
