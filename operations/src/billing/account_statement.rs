@@ -106,8 +106,7 @@ pub struct EntryView {
     pub from: Option<DateTime>,
     pub until: Option<DateTime>,
     pub amount: String,
-    /// The currency of the amounts, such as `EUR`. Nodes of 0.2.0 leave it out.
-    #[serde(default)]
+    /// The currency of the amounts, such as `EUR`.
     pub currency: String,
     pub balance: String,
     pub list_price: String,

@@ -399,8 +399,7 @@ impl ImportPlan {
 }
 
 impl Candidate {
-    /// The payer, the text, and the word and detail of a reason to wait, each on a line. Older releases show the last two
-    /// as part of the text.
+    /// The payer, the text, and the word and detail of a reason to wait, each on a line.
     fn details(&self, text_max: usize) -> String {
         let unmatched =
             self.payer.is_none().then(|| DoubtKind::Unmatched.because(self.line.money.currency.as_str()));

@@ -204,8 +204,7 @@ pub struct CaseDomainView {
     pub is_registered: bool,
     /// The measures that are in force or can't be undone.
     pub measures: Vec<String>,
-    /// The state of the name, which says whether a hold has reached the zone. Absent if the node is of version 0.4 or
-    /// earlier, or the name was registered again.
+    /// The state of the name, which says whether a hold has reached the zone. Absent if the name was registered again.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub state: Option<NameStateView>,
 }

@@ -37,9 +37,8 @@ pub struct PendingCreateView {
     pub requested: DateTime,
     /// It is rejected then, unless staff have approved it.
     pub deadline: DateTime,
-    /// Tells it from another create of the same name. Nodes of 0.6.0 leave it out.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub roid: Option<String>,
+    /// Tells it from another create of the same name.
+    pub roid: String,
 }
 
 impl Query for ListPendingCreates {
@@ -65,7 +64,7 @@ impl Query for ListPendingCreates {
                         price: pending.quote.as_ref().map(|quote| quote.money.to_string()),
                         requested: DateTime(found.created),
                         deadline: DateTime(pending.until),
-                        roid: Some(roid_of(view, &name, &found)?),
+                        roid: roid_of(view, &name, &found)?,
                     });
                 }
             }

@@ -85,9 +85,7 @@ pub struct DomainView {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub authinfo_expired: bool,
     pub life: LifecycleView,
-    /// Absent if the node is of version 0.4 or earlier.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub state: Option<NameStateView>,
+    pub state: NameStateView,
 }
 
 /// One cause of a server status.
@@ -164,7 +162,7 @@ pub(crate) fn domain_view(view: &View, by: &Actor, name: &str) -> Result<DomainV
         authinfo_set: domain.authinfo.is_some(),
         authinfo_expired: domain.authinfo.is_some() && !has_valid_authinfo,
         life: lifecycle,
-        state: Some(NameStateView::from(&state)),
+        state: NameStateView::from(&state),
     })
 }
 

@@ -57,9 +57,7 @@ pub struct TldView {
     pub reserved: u64,
     /// How many labels are blocked.
     pub blocked: u64,
-    /// Absent if the node is of an earlier version.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub state: Option<TldStateView>,
+    pub state: TldStateView,
     /// The end of its pause, while it is paused.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub paused_until: Option<DateTime>,
@@ -128,6 +126,6 @@ fn to_view(view: &View, name: &DomainName, tld: Tld) -> Result<TldView, ApiError
         created: DateTime(tld.created),
         reserved,
         blocked,
-        state: Some(state.into()),
+        state: state.into(),
     })
 }

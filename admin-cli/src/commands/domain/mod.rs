@@ -23,8 +23,8 @@ use clap::{ArgGroup, Args, Subcommand};
 use operations::{
     ApproveCreate, CheckDomains, ContactLink, ContactType, CreateDomain, DecideTransfer, DeleteDomain,
     DeletePreview, DomainAvailability, DomainView, ExemptDomainView, HistoryObjectKind, ListExpiryExemptions,
-    ListPendingCreates, MoveDomain, NameStateView, RefundView, RejectCreate, RenewDomain, RestoreDomain,
-    SetExpiryExemption, SetPriceClass, ShowDomain, StatusPreset, UpdateDomain,
+    ListPendingCreates, MoveDomain, RefundView, RejectCreate, RenewDomain, RestoreDomain, SetExpiryExemption,
+    SetPriceClass, ShowDomain, StatusPreset, UpdateDomain,
 };
 use presets::{DomainArgs, update};
 use registry::{host::Dependents, types::idn::both_forms};
@@ -339,8 +339,8 @@ pub fn with_lifecycle(fields: KeyValues, d: &DomainView) -> KeyValues {
     fields
         .with("registrar", &d.sponsor)
         .with("expires", &d.expiry)
-        .with_optional("state", d.state.as_ref().map(NameStateView::describe_conditions))
-        .with_optional("DNS", d.state.as_ref().map(NameStateView::describe_dns))
+        .with("state", &d.state.describe_conditions())
+        .with("DNS", &d.state.describe_dns())
         .with_each("status", &d.statuses)
         .with_each("cause", d.causes.iter().map(|it| format!("{}: {}", it.status, render_cause(it))))
         .with_each(

@@ -14,8 +14,8 @@ pub async fn list(client: &Client, args: &ListArgs<ListPendingCreates>) -> Resul
         let registrant = or_dash(it.registrant.as_ref());
         let price = or_dash(it.price.as_ref());
         let name = args.options.name(&it.name);
-        let roid = or_dash(it.roid.as_ref());
-        [name, it.registrar.clone(), registrant, it.years.to_string(), price, it.deadline.to_string(), roid]
+        let deadline = it.deadline.to_string();
+        [name, it.registrar.clone(), registrant, it.years.to_string(), price, deadline, it.roid.clone()]
     };
     let list = args.options.cut_capped(&mut pending, PENDING_CREATES_LISTED_MAX)?;
     list.rows(["NAME", "REGISTRAR", "REGISTRANT", "YEARS", "PRICE", "DEADLINE", "ROID"], &pending, row)

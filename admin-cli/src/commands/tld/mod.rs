@@ -319,14 +319,11 @@ async fn show(
     options: &ListOptions,
 ) -> Result<CommandOutput, CliError> {
     let tld = client.call(&request).await?;
-    let state = tld.state.as_ref();
+    let state = &tld.state;
     let mut text = KeyValues::default()
         .with("TLD", &both_forms(&tld.name))
-        .with_optional(
-            "state",
-            state.map(|state| format!("{}: {}", state.status, reason_text(&state.reason))),
-        )
-        .with_optional("next", state.and_then(render_next))
+        .with("state", &format!("{}: {}", state.status, reason_text(&state.reason)))
+        .with_optional("next", render_next(state))
         .with_optional("paused until", tld.paused_until)
         .with("data", &tld.model)
         .with("requires", &render_roles(&tld.contacts_required))
@@ -335,7 +332,7 @@ async fn show(
         .with("reserved", &tld.reserved)
         .with("blocked", &tld.blocked)
         .text();
-    if state.is_some_and(|state| state.is_free && state.status != TldStatus::Closed) {
+    if state.is_free && state.status != TldStatus::Closed {
         text += &policy::render_warnings(&[OPEN_AND_FREE.to_owned()]);
     }
 
