@@ -121,7 +121,7 @@ const OTHER_MEANINGS: &[(&[&str], &str)] = &[
 ];
 
 /// The same for the first word. Further on, these are commands or values.
-const FIRST_WORDS: [(&str, &str); 10] = [
+const FIRST_WORDS: [(&str, &str); 14] = [
     (
         "version",
         "The option `--version` shows that of this program. Those of the nodes are in `namingo-admin cluster status`.",
@@ -134,6 +134,16 @@ const FIRST_WORDS: [(&str, &str); 10] = [
     ("health", "The state of the nodes is in `namingo-admin status`. For all checks: `namingo-admin doctor`"),
     ("whois", "To look up a domain: `namingo-admin domain show NAME`"),
     ("balance", "The registrars' balances are in `namingo-admin billing accounts`."),
+    (
+        "account",
+        "The registrars' accounts are in `namingo-admin billing accounts`. `billing account` opens or changes one.",
+    ),
+    (
+        "invoice",
+        "Invoices are in `namingo-admin billing invoices`. `billing invoice` writes one as XML or PDF.",
+    ),
+    ("transaction", "The transactions from bank statements are in `namingo-admin billing transactions`."),
+    ("audit", "The audit log is `namingo-admin journal`. `outcome` shows one command by its svTRID."),
     ("refund", "To credit a registrar, see `namingo-admin billing adjust --help`."),
 ];
 
@@ -278,9 +288,10 @@ fn nearest(program: &Command, typed: &[&str]) -> Option<String> {
     };
 
     let mut commands = leaves(program);
-    // A noun of the first level keeps its meaning: `account open` doesn't mean `disclosure account open`.
-    let is_typed = |noun: &Command| typed.iter().any(|word| is_spelling_of(noun.get_name(), word));
-    if has_common_verb && program.get_subcommands().any(is_typed) {
+    // A noun of the first level keeps its meaning: `create account` doesn't mean `disclosure account open`.
+    let mut nouns =
+        program.get_subcommands().map(Command::get_name).chain(FIRST_WORDS.iter().map(|(word, _)| *word));
+    if has_common_verb && nouns.any(|noun| typed.iter().any(|word| is_spelling_of(noun, word))) {
         commands.retain(|(path, _)| path.split_whitespace().count() <= typed.len());
     }
 

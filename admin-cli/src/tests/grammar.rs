@@ -110,7 +110,12 @@ fn a_guess_names_the_right_command() {
         ("cluster remove n2", Some("namingo-admin cluster remove-node")),
         ("cluster start", Some("namingo-node run")),
         ("acount list", None),
-        ("account open", None),
+        ("account open", Some("billing accounts")),
+        ("accounts", Some("billing accounts")),
+        ("invoice list", Some("billing invoices")),
+        ("invoices", Some("billing invoices")),
+        ("transaction list", Some("billing transactions")),
+        ("audit list", Some("namingo-admin journal")),
         ("create account", None),
         ("registrant list", Some("namingo-admin contact list")),
         ("provider list", Some("namingo-admin zone provider list")),
@@ -144,16 +149,8 @@ fn a_guess_names_the_right_command() {
 
 #[test]
 fn a_guess_names_no_command_that_only_sounds_alike() {
-    let program = command_line();
-    for (guess, right, wrong) in [
-        ("invoices", "billing invoices", "namingo-admin invoice"),
-        ("accounts", "billing accounts", "namingo-admin account"),
-        ("cluster restart", "cluster drain", "cluster recover"),
-    ] {
-        let words: Vec<String> = guess.split(' ').map(str::to_owned).collect();
-        let hint = guesses::hint(&program, &words).unwrap();
-        assert!(hint.contains(right) && !hint.contains(wrong), "{guess}: {hint}");
-    }
+    let hint = guesses::hint(&command_line(), &["cluster".to_owned(), "restart".to_owned()]).unwrap();
+    assert!(hint.contains("cluster drain") && !hint.contains("cluster recover"), "{hint}");
 }
 
 #[test]
