@@ -1,7 +1,6 @@
 //! Names the right command after a wrong command line whose meaning is clear, or else the nearest ones. In doubt, it
 //! names none.
 
-use crate::help_groups::REPEATED;
 use clap::{
     Command,
     error::{ContextKind, ContextValue},
@@ -122,7 +121,7 @@ const OTHER_MEANINGS: &[(&[&str], &str)] = &[
 ];
 
 /// The same for the first word. Further on, these are commands or values.
-const FIRST_WORDS: [(&str, &str); 10] = [
+const FIRST_WORDS: [(&str, &str); 14] = [
     (
         "version",
         "The option `--version` shows that of this program. Those of the nodes are in `namingo-admin cluster status`.",
@@ -135,6 +134,16 @@ const FIRST_WORDS: [(&str, &str); 10] = [
     ("health", "The state of the nodes is in `namingo-admin status`. For all checks: `namingo-admin doctor`"),
     ("whois", "To look up a domain: `namingo-admin domain show NAME`"),
     ("balance", "The registrars' balances are in `namingo-admin billing accounts`."),
+    (
+        "account",
+        "The registrars' accounts are in `namingo-admin billing accounts`. `billing account` opens or changes one.",
+    ),
+    (
+        "invoice",
+        "Invoices are in `namingo-admin billing invoices`. `billing invoice` writes one as XML or PDF.",
+    ),
+    ("transaction", "The transactions from bank statements are in `namingo-admin billing transactions`."),
+    ("audit", "The audit log is `namingo-admin journal`. `outcome` shows one command by its svTRID."),
     ("refund", "To credit a registrar, see `namingo-admin billing adjust --help`."),
 ];
 
@@ -279,9 +288,10 @@ fn nearest(program: &Command, typed: &[&str]) -> Option<String> {
     };
 
     let mut commands = leaves(program);
-    // A noun of the first level keeps its meaning: `account open` doesn't mean `disclosure account open`.
-    let is_typed = |noun: &Command| typed.iter().any(|word| is_spelling_of(noun.get_name(), word));
-    if has_common_verb && program.get_subcommands().any(is_typed) {
+    // A noun of the first level keeps its meaning: `create account` doesn't mean `disclosure account open`.
+    let mut nouns =
+        program.get_subcommands().map(Command::get_name).chain(FIRST_WORDS.iter().map(|(word, _)| *word));
+    if has_common_verb && nouns.any(|noun| typed.iter().any(|word| is_spelling_of(noun, word))) {
         commands.retain(|(path, _)| path.split_whitespace().count() <= typed.len());
     }
 
@@ -297,14 +307,12 @@ fn nearest(program: &Command, typed: &[&str]) -> Option<String> {
     Some(format!("The nearest commands are:{}", String::from_iter(nearest.into_iter().map(line))))
 }
 
-/// The path and the description of each visible command that has no subcommands.
+/// The path and the description of each command that has no subcommands.
 fn leaves(program: &Command) -> Vec<(String, String)> {
     let mut found = Vec::new();
     let mut open = vec![(String::new(), program)];
     while let Some((path, command)) = open.pop() {
-        let is_repeated = |it: &Command| path.is_empty() && REPEATED.contains(&it.get_name());
-        let visible = command.get_subcommands().filter(|it| !it.is_hide_set() && !is_repeated(it));
-        open.extend(visible.map(|it| (format!("{path} {}", it.get_name()), it)));
+        open.extend(command.get_subcommands().map(|it| (format!("{path} {}", it.get_name()), it)));
         if !command.has_subcommands() {
             found.push((path, command.get_about().map(ToString::to_string).unwrap_or_default()));
         }

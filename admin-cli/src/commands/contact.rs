@@ -3,7 +3,7 @@
 use crate::{
     commands::{
         audit::history::{AsOfArgs, ObjectArgs, reveal_as_of},
-        domain::presets::{is_measure_unknown, with_lifting_commands},
+        domain::presets::with_lifting_commands,
     },
     output::{
         columns::{KeyValues, or_dash},
@@ -129,19 +129,17 @@ impl ContactCommand {
 }
 
 async fn update(client: &Client, request: UpdateContact, what: &str) -> Result<CommandOutput, CliError> {
-    let receipt = match client.call(&request).await {
-        Err(error) if is_measure_unknown(&error) => {
-            client.call(&UpdateContact { measure: None, ..request.clone() }).await?
-        }
-        result => result.map_err(|error| with_lifting_commands(error, "contact", &request.handle))?,
-    };
+    let receipt = client
+        .call(&request)
+        .await
+        .map_err(|error| with_lifting_commands(error, "contact", &request.handle))?;
     CommandOutput::receipt(&receipt, &format!("contact {} is {what}", request.handle))
 }
 
 async fn list(client: &Client, args: ListArgs<ListContacts>) -> Result<CommandOutput, CliError> {
     let ListArgs { request, options } = args;
     let (contacts, list) = options
-        .fetch(None, OBJECTS_LISTED_DEFAULT, async |from, wanted| {
+        .fetch(OBJECTS_LISTED_DEFAULT, async |from, wanted| {
             let page = client.call(&ListContacts { from, most: Some(wanted), ..request.clone() }).await?;
             Ok((page.contacts, page.next))
         })
@@ -160,7 +158,7 @@ async fn search(client: &Client, args: &ListArgs<SearchContacts>) -> Result<Comm
         is_incomplete |= page.partial && page.next.is_none();
         Ok((page.contacts, page.next))
     };
-    let (contacts, list) = args.options.fetch(None, ContactSearch::FOUND_MAX, request).await?;
+    let (contacts, list) = args.options.fetch(ContactSearch::FOUND_MAX, request).await?;
     let next = list.next.clone();
     let found = ContactsFound { contacts, partial: is_incomplete || next.is_some(), next };
 
@@ -178,9 +176,6 @@ async fn search(client: &Client, args: &ListArgs<SearchContacts>) -> Result<Comm
     let mut output = list
         .rows(["CONTACT", "REGISTRAR", "DOMAINS"], &found.contacts, row)
         .blocks(blocks)
-        .own_hint(|next| {
-            format!("there may be more; add a word to narrow the search, or use --cursor {next}\n")
-        })
         .partial(found.partial, "there may be more; add a word to narrow the search")
         .output(&found)?;
 

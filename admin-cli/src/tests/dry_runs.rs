@@ -6,10 +6,9 @@ use crate::{
     dry_run::{self, EXCEPTIONS, Support},
 };
 use clap::{Command, CommandFactory};
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, fs};
 use storage::Read;
 
-const SESSION: &str = include_str!("../../../tests/interfaces/0.4.0/session.txt");
 /// These have a flag of their own, and need a backup or a cluster. Their tests are with those.
 const TESTED_ELSEWHERE: [&str; 2] = ["backup restore", "cluster remove-node"];
 /// What the session expects to find.
@@ -24,15 +23,14 @@ const FIRST_LINES: [&str; 5] = [
 /// The commands without subcommands, each with its examples.
 type Leaves = BTreeMap<String, (Support, String)>;
 
-fn collect(command: &Command, above: &[Vec<String>], leaves: &mut Leaves) {
+fn collect(command: &Command, above: &[String], leaves: &mut Leaves) {
     for subcommand in command.get_subcommands() {
         let mut path = above.to_vec();
-        path.push(dry_run::spellings(subcommand));
+        path.push(subcommand.get_name().to_owned());
         collect(subcommand, &path, leaves);
         if !subcommand.has_subcommands() {
-            let words: Vec<&str> = path.iter().map(|names| names[0].as_str()).collect();
             let examples = subcommand.get_after_long_help().map(ToString::to_string).unwrap_or_default();
-            leaves.insert(words.join(" "), (dry_run::support(subcommand, &path), examples));
+            leaves.insert(path.join(" "), (dry_run::support(subcommand, &path), examples));
         }
     }
 }
@@ -67,7 +65,7 @@ fn the_flag_is_refused_while_the_command_line_is_parsed() {
         let matches = program.try_get_matches_from_mut(line.split(' ')).unwrap();
         crate::parse(&matches).map(|cli| cli.target.is_dry_run).map_err(|error| error.to_string())
     };
-    assert_eq!(parse("admin --dry-run person remove ada"), Ok(true));
+    assert_eq!(parse("admin --dry-run user remove ada"), Ok(true));
     assert_eq!(parse("admin user remove ada"), Ok(false));
     assert_eq!(parse("admin billing close 2027-03 --dry-run"), Ok(false));
     for line in ["admin --dry-run keys rotate", "admin doctor --dry-run", "admin manual man --dry-run"] {
@@ -78,6 +76,11 @@ fn the_flag_is_refused_while_the_command_line_is_parsed() {
     let matches = program.try_get_matches_from_mut("admin --dry-run billing close 2027-03".split(' '));
     let cli = crate::parse(&matches.unwrap()).unwrap();
     assert!(format!("{:?}", cli.command).contains("dry_run: true"));
+}
+
+fn released_session() -> String {
+    let mut releases = fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/interfaces")).unwrap();
+    fs::read_to_string(releases.next().unwrap().unwrap().path().join("session.txt")).unwrap()
 }
 
 /// The exit status of a command line, which runs in this process.
@@ -117,12 +120,10 @@ async fn a_dry_run_changes_nothing_and_has_the_verdict_of_the_real_run() {
         !matches!(support, Support::Refused(_)) && !TESTED_ELSEWHERE.contains(&name.as_str())
     });
     // The session needs a shell to fill its own TLDs.
-    let session = SESSION.replace(".thin", ".example").replace(".shop", ".example");
+    let session = released_session().replace(".thin", ".example").replace(".shop", ".example");
     let mut lines = Vec::from(FIRST_LINES.map(str::to_owned));
     lines
         .extend(session.lines().filter_map(|line| line.get(1..)?.strip_prefix(" admin ")).map(str::to_owned));
-    // Its example has its new name.
-    lines.push("jobs resume".into());
     for (_, examples) in leaves.values() {
         let examples = examples.replace("\\\n", "");
         let commands = examples.lines().filter_map(|line| line.trim().strip_prefix("namingo-admin "));
@@ -134,7 +135,8 @@ async fn a_dry_run_changes_nothing_and_has_the_verdict_of_the_real_run() {
     let mut failures = Vec::new();
     let mut writes = 0;
     for line in lines.iter().filter(|line| is_self_contained(line)) {
-        let line = line.replace(" --dry-run", "");
+        // This node runs no jobs, so there is nothing to wait for.
+        let line = line.trim_end_matches(" --wait").replace(" --dry-run", "");
         let is_its_command = |name: &str| format!("{line} ").starts_with(&format!("{name} "));
         let Some((name, (support, _))) = leaves.iter().find(|(name, _)| is_its_command(name)) else {
             continue;

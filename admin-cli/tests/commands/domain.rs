@@ -32,8 +32,8 @@ async fn shows_and_changes_a_domain() {
 
     let history = transcript(&node, &[&["history", "domain", "shop.example"]]).await;
     assert_eq!(history, include_str!("history.txt"));
-    let out = run_ok(&node, &["history", "domain", "shop.example", "--changes", "2"]).await;
-    assert!(out.ends_with("There are earlier changes: use --changes 10\n"), "{out}");
+    let out = run_ok(&node, &["history", "domain", "shop.example", "--limit", "2"]).await;
+    assert!(out.lines().last().unwrap().starts_with("There are more: use --cursor "), "{out}");
     let output = run_on(&node, &["history", "host", "ns1.shop.example"]).await;
     assert_eq!(
         (output.status, output.err.trim()),
@@ -102,14 +102,15 @@ async fn a_fee_waiver_posts_only_the_list_price() {
         panic!()
     };
     node.request::<ApplyPolicy>(json!({"file": file, "lists": {}, "plan": plan.number, "reason": ""})).await;
-    let ran = run_on(&node, &["domain", "create", "a.example", "--registrar", "alpha", "--free", ""]).await;
+    let ran =
+        run_on(&node, &["domain", "create", "a.example", "--registrar", "alpha", "--waive-fee", ""]).await;
     assert!(ran.err.contains("a reason is required"), "{}", ran.err);
-    run_ok(&node, &["domain", "create", "a.example", "--registrar", "alpha", "--free", "prize"]).await;
-    run_ok(&node, &["domain", "renew", "a.example", "--free", "outage"]).await;
+    run_ok(&node, &["domain", "create", "a.example", "--registrar", "alpha", "--waive-fee", "prize"]).await;
+    run_ok(&node, &["domain", "renew", "a.example", "--waive-fee", "outage"]).await;
     run_ok(&node, &["domain", "renew", "a.example", "--reason", "order"]).await;
     node.advance_ms(6 * 86_400_000);
     run_ok(&node, &["domain", "delete", "a.example", "--reason", "abuse"]).await;
-    run_ok(&node, &["domain", "restore", "a.example", "--free", "mistake"]).await;
+    run_ok(&node, &["domain", "restore", "a.example", "--waive-fee", "mistake"]).await;
     let entries =
         node.request::<ShowStatement>(json!({"registrar": "alpha", "currency": "EUR"})).await.entries;
     let output: Vec<_> =

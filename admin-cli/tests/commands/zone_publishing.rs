@@ -60,7 +60,7 @@ async fn a_zone_is_published_held_and_approved() {
             .await
             .contains("`namingo-admin --data-dir . zone unfreeze example` lets it")
     );
-    run_ok(&node, &["zone", "thaw", "example"]).await;
+    run_ok(&node, &["zone", "unfreeze", "example"]).await;
 
     serve(&node, "").await;
     publish(&node, &trids);
@@ -125,9 +125,9 @@ async fn providers_are_added_and_removed_and_keys_shown_once() {
     assert!(out.contains("hmac-sha256") && out.contains("main.catalog.invalid"), "{out}");
     let listed = run_ok(&node, &["zone", "provider", "list"]).await;
     assert!(!listed.contains(secret) && listed.contains("[2001:db8::1]:53  behind a signer"), "{listed}");
-    run_ok(&node, &["zone", "provider", "change", "quay", "--server", "192.0.2.3:53"]).await;
+    run_ok(&node, &["zone", "provider", "update", "quay", "--server", "192.0.2.3:53"]).await;
     assert!(run_ok(&node, &["zone", "provider", "list"]).await.contains("quay      192.0.2.3:53  from here"));
-    let output = run_on(&node, &["zone", "provider", "change", "quay", "--server", "ns1"]).await;
+    let output = run_on(&node, &["zone", "provider", "update", "quay", "--server", "ns1"]).await;
     assert!(output.err.contains("is not an address with a port"), "{}", output.err);
     run_ok(&node, &["zone", "provider", "remove", "quay"]).await;
     let output = run_on(&node, &["zone", "provider", "remove", "quay"]).await;
@@ -197,7 +197,7 @@ async fn extra_addresses_stay_until_an_update_names_them() {
     );
     assert!(listed.contains("192.0.2.2:53 of quay also answers at: 192.0.2.9:53\n"), "{listed}");
 
-    // The client of 0.7.0 refuses a server with an unknown field.
+    // A reply has them in the provider.
     let providers = node.client.call(&operations::ListProviders {}).await.unwrap();
     assert!(!serde_json::to_string(&providers[0].servers).unwrap().contains("extra"));
 
@@ -218,15 +218,6 @@ async fn extra_addresses_stay_until_an_update_names_them() {
 
     run_line(&node, "zone provider update quay --extra-address 192.0.2.1=none").await;
     assert_eq!(run_line(&node, "zone provider list").await.matches("also answers").count(), 1);
-
-    // Without Raft, only a dry run checks the level.
-    let older = Node::at_level(7).await;
-    run_line(&older, "zone provider add quay").await;
-    let update = "zone provider update quay --dry-run --server 192.0.2.1:53";
-    run_line(&older, update).await;
-    let with_extra = format!("{update} --extra-address 192.0.2.1=2001:db8::1");
-    let output = run_on(&older, &Vec::from_iter(with_extra.split(' '))).await;
-    assert!(output.status == 1 && output.err.contains("level 8"), "{}", output.err);
 }
 
 #[tokio::test]

@@ -21,11 +21,11 @@ use storage::View;
 #[serde(deny_unknown_fields)]
 pub struct SearchJournal {
     /// How many rows, at most 1000
-    #[arg(long, value_name = "N", default_value_t = 20, value_parser = clap::value_parser!(u16).range(1..=1000))]
+    #[arg(skip)]
     pub rows: u16,
     /// Only rows before this cursor: the end of the previous page, or a log index
     #[serde(default)]
-    #[arg(long, value_name = "CURSOR")]
+    #[arg(skip)]
     pub before: Option<JournalCursor>,
     /// From this time on: a date or an instant
     #[serde(default)]
@@ -37,7 +37,7 @@ pub struct SearchJournal {
     pub until: Option<DateTime>,
     /// Done or approved by this user
     #[serde(default)]
-    #[arg(long = "user", alias = "person", value_name = "NAME")]
+    #[arg(long = "user", value_name = "NAME")]
     pub person: Option<String>,
     /// About this object
     #[serde(default)]
@@ -45,7 +45,7 @@ pub struct SearchJournal {
     pub object: Option<String>,
     /// Only this command, as the journal names it, such as `domain_update`
     #[serde(default)]
-    #[arg(long = "command", alias = "verb", value_name = "NAME")]
+    #[arg(long = "command", value_name = "NAME")]
     pub verb: Option<String>,
     /// Done by this registrar: over EPP, with its API tokens or by its users
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -41,7 +41,7 @@ pub struct ListDomainCases {
     #[arg(long, value_name = "DOMAIN")]
     pub domain: Option<String>,
     /// Leave out this many cases, for the next page
-    #[arg(long, value_name = "N")]
+    #[arg(skip)]
     pub skip: Option<usize>,
 }
 
@@ -204,8 +204,7 @@ pub struct CaseDomainView {
     pub is_registered: bool,
     /// The measures that are in force or can't be undone.
     pub measures: Vec<String>,
-    /// The state of the name, which says whether a hold has reached the zone. Absent if the node is of version 0.4 or
-    /// earlier, or the name was registered again.
+    /// The state of the name, which says whether a hold has reached the zone. Absent if the name was registered again.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub state: Option<NameStateView>,
 }

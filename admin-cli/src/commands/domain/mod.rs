@@ -23,8 +23,8 @@ use clap::{ArgGroup, Args, Subcommand};
 use operations::{
     ApproveCreate, CheckDomains, ContactLink, ContactType, CreateDomain, DecideTransfer, DeleteDomain,
     DeletePreview, DomainAvailability, DomainView, ExemptDomainView, HistoryObjectKind, ListExpiryExemptions,
-    ListPendingCreates, MoveDomain, NameStateView, RefundView, RejectCreate, RenewDomain, RestoreDomain,
-    SetExpiryExemption, SetPriceClass, ShowDomain, StatusPreset, UpdateDomain,
+    ListPendingCreates, MoveDomain, RefundView, RejectCreate, RenewDomain, RestoreDomain, SetExpiryExemption,
+    SetPriceClass, ShowDomain, StatusPreset, UpdateDomain,
 };
 use presets::{DomainArgs, update};
 use registry::{host::Dependents, types::idn::both_forms};
@@ -154,7 +154,6 @@ pub enum DomainCommand {
     /// free.
     #[command(after_long_help = "Example:\n  \
         namingo-admin domain set-class shop.example --to standard --reason \"listed as premium by mistake\"")]
-    #[command(alias = "class")]
     SetClass(SetPriceClass),
     /// Exempt a domain from expiry, or end that.
     ///
@@ -183,7 +182,7 @@ pub struct CreateDomainArgs {
     #[arg(long, value_name = "HANDLE")]
     tech: Vec<String>,
     /// Waive the fee, for this reason. A waiver needs four-eyes approval
-    #[arg(long, alias = "free", value_name = "REASON", conflicts_with = "reason")]
+    #[arg(long, value_name = "REASON", conflicts_with = "reason")]
     waive_fee: Option<String>,
 }
 
@@ -340,8 +339,8 @@ pub fn with_lifecycle(fields: KeyValues, d: &DomainView) -> KeyValues {
     fields
         .with("registrar", &d.sponsor)
         .with("expires", &d.expiry)
-        .with_optional("state", d.state.as_ref().map(NameStateView::describe_conditions))
-        .with_optional("DNS", d.state.as_ref().map(NameStateView::describe_dns))
+        .with("state", &d.state.describe_conditions())
+        .with("DNS", &d.state.describe_dns())
         .with_each("status", &d.statuses)
         .with_each("cause", d.causes.iter().map(|it| format!("{}: {}", it.status, render_cause(it))))
         .with_each(

@@ -32,10 +32,10 @@ pub struct ExportArgs {
     /// A new folder for the files
     folder: PathBuf,
     /// The format
-    #[arg(long = "format", alias = "form", value_name = "FORMAT", value_enum, default_value_t = ExportFormat::Plain)]
+    #[arg(long = "format", value_name = "FORMAT", value_enum, default_value_t = ExportFormat::Plain)]
     form: ExportFormat,
     /// Only this TLD. A deposit has one [default: all]
-    #[arg(long = "tld", alias = "zone", value_name = "TLD")]
+    #[arg(long = "tld", value_name = "TLD")]
     zone: Vec<String>,
     /// Leave out contacts, so that the copy has no personal data
     #[arg(long)]
@@ -79,11 +79,6 @@ impl ExportArgs {
         receive(&client, &request, |piece| {
             match piece {
                 ExportItem::Head(head) => {
-                    if deposit && head.deposit.is_none() {
-                        return Err(CliError::Failed(
-                            "the node is too old for this program: use its own".into(),
-                        ));
-                    }
                     left_out.extend(head.left_out);
                     out = Some(RecordWriter::create(&self.folder, form, &head.deposit.unwrap_or_default())?);
                 }

@@ -80,7 +80,6 @@ pub enum ZoneCommand {
     Freeze(DecisionArgs),
     /// Resume publishing changes of a frozen zone.
     #[command(after_long_help = "Example:\n  namingo-admin zone unfreeze example")]
-    #[command(alias = "thaw")]
     Unfreeze(DecisionArgs),
     /// Raise a zone's serial after a restore, so that it exceeds the serials at the name servers.
     #[command(after_long_help = "Example:\n  namingo-admin zone raise-serial example --above 1800000417")]
@@ -158,7 +157,6 @@ pub enum ProviderCommand {
     #[command(after_long_help = "Examples:\n  \
         namingo-admin zone provider update quay --server 192.0.2.3:53\n  \
         namingo-admin zone provider update quay --extra-address 192.0.2.3=2001:db8::3")]
-    #[command(alias = "change")]
     Update {
         #[command(flatten)]
         provider: ProviderArgs,
@@ -185,7 +183,7 @@ pub struct ProviderArgs {
     #[arg(long, value_name = "ADDRESS:PORT")]
     secondary: Vec<String>,
     /// Other addresses of the server whose first address is SERVER, separated by commas. Ports are optional. SERVER=none
-    /// removes them. It needs feature level 8
+    /// removes them
     #[arg(long, value_name = "SERVER=ADDRESS")]
     extra_address: Vec<String>,
     /// Limit the provider to this zone. Repeat it for several
@@ -279,7 +277,7 @@ async fn list_withheld(
 ) -> Result<CommandOutput, CliError> {
     let ListArgs { request, options } = args;
     let (names, list) = options
-        .fetch(None, WITHHELD_LISTED_MAX, async |after, wanted| {
+        .fetch(WITHHELD_LISTED_MAX, async |after, wanted| {
             let names = client.call(&ListWithheldNames { zone: request.zone.clone(), after }).await?;
             Ok(page_by_key(names, wanted, WITHHELD_LISTED_MAX, |it| it.name.clone()))
         })
