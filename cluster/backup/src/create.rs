@@ -6,7 +6,7 @@ use crate::{
     history::older_tools,
     manifest::PartInfo,
 };
-use registry::{Feature, crypto::keys};
+use registry::crypto::keys;
 use std::{
     collections::BTreeMap,
     io, thread,
@@ -26,7 +26,6 @@ pub struct BackupSource {
     pub snapshot: Snapshot,
     pub owner: BackupOwner,
     pub keys: BTreeMap<u32, String>,
-    is_compressed: bool,
 }
 
 impl BackupSource {
@@ -41,9 +40,7 @@ impl BackupSource {
             let epochs = keys::all(view)?.into_iter().filter(|(_, epoch)| epoch.is_needed());
             needed.extend(epochs.map(|(number, epoch)| (number, epoch.fingerprint.to_string())));
         }
-        // The level never falls, so the snapshot has at least that of the first view.
-        let is_compressed = Feature::CompressedBackups.is_on(views[0])?;
-        Ok(BackupSource { snapshot, owner, keys: needed, is_compressed })
+        Ok(BackupSource { snapshot, owner, keys: needed })
     }
 }
 
@@ -53,8 +50,8 @@ impl BackupSource {
 /// The location can't be written, another snapshot is being written, or the state file has an error. If the rows
 /// don't match the digest, or a part was deleted meanwhile, the backup gets no manifest.
 pub async fn create(location: &BackupLocation, source: BackupSource) -> Result<BackupManifest, BackupError> {
-    let BackupSource { snapshot, owner, keys, is_compressed } = source;
-    let mut manifest = BackupManifest::new(snapshot.header(), owner, keys, is_compressed)?;
+    let BackupSource { snapshot, owner, keys } = source;
+    let mut manifest = BackupManifest::new(snapshot.header(), owner, keys)?;
     let is_legacy = manifest.point().is_legacy();
     if let Some(existing) = BackupManifest::read(location, &manifest.folder()).await? {
         if existing.digest == manifest.digest && existing.time == manifest.time {
@@ -75,8 +72,7 @@ pub async fn create(location: &BackupLocation, source: BackupSource) -> Result<B
     let (parts, mut queue) = mpsc::channel(PARTS_AHEAD);
     let permit = snapshot.reserve()?;
     let reading = tokio::task::spawn_blocking(move || {
-        let mut sink =
-            PartWriter { parts, part: Vec::with_capacity(PART_BYTES), is_compressed, began: Instant::now() };
+        let mut sink = PartWriter { parts, part: Vec::with_capacity(PART_BYTES), began: Instant::now() };
         snapshot.write_with_permit(permit, &mut sink)?;
         sink.send().map_err(SnapshotError::Stream)
     });
@@ -124,15 +120,14 @@ fn explain(error: SnapshotError) -> BackupError {
 struct PartWriter {
     parts: mpsc::Sender<(PartInfo, Vec<u8>)>,
     part: Vec<u8>,
-    is_compressed: bool,
     began: Instant,
 }
 
 impl PartWriter {
     fn send(&mut self) -> io::Result<()> {
         let part = std::mem::replace(&mut self.part, Vec::with_capacity(PART_BYTES));
-        let unpacked_bytes = self.is_compressed.then_some(part.len() as u64);
-        let stored = if self.is_compressed { compression::compress(&part)? } else { part };
+        let unpacked_bytes = Some(part.len() as u64);
+        let stored = compression::compress(&part)?;
         let info =
             PartInfo { octets: stored.len() as u64, sha256: checksum::sha256_hex(&stored), unpacked_bytes };
 

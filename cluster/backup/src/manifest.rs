@@ -76,11 +76,9 @@ impl BackupManifest {
         header: &StateHeader,
         owner: BackupOwner,
         keys: BTreeMap<u32, String>,
-        is_compressed: bool,
     ) -> Result<BackupManifest, BackupError> {
-        let format = if is_compressed { COMPRESSED_FORMAT } else { FORMAT };
         Ok(BackupManifest {
-            format: format.to_owned(),
+            format: COMPRESSED_FORMAT.to_owned(),
             version: env!("CARGO_PKG_VERSION").to_owned(),
             owner,
             index: header.index,

@@ -2,7 +2,6 @@
 
 use crate::{Harness, flipped};
 use backup::verify;
-use registry::{Command, Feature, engine::feature_level::LevelRaise};
 use std::{fs, path::PathBuf};
 use test_support::files_below;
 
@@ -14,25 +13,14 @@ fn files(harness: &Harness, name: &str) -> Vec<PathBuf> {
 }
 
 #[tokio::test]
-async fn backups_are_compressed_only_once_every_node_can_read_them() {
+async fn backups_are_compressed() {
     let mut harness = Harness::new();
     harness.work(100);
-    let level = Feature::CompressedBackups.level();
-    harness.run(Command::LevelRaise(LevelRaise { to: level - 1 }));
-    let plain = harness.back_up().await;
-    harness.run(Command::LevelRaise(LevelRaise { to: level }));
-    let compressed = harness.back_up().await;
+    let backup = harness.back_up().await;
 
-    let is_gzip = |part: &PathBuf| fs::read(part).unwrap().starts_with(&GZIP_MAGIC);
-    assert_eq!(Vec::from_iter(files(&harness, "part-00001").iter().map(is_gzip)), [false, true]);
-    assert_eq!(plain.bytes(), plain.unpacked_bytes());
-    assert!(compressed.bytes() * 2 < compressed.unpacked_bytes(), "{compressed:?}");
-
-    // Earlier versions take a manifest with a field that they don't know for a changed one.
-    let manifest = fs::read_to_string(&files(&harness, "backup.json")[0]).unwrap();
-    assert!(manifest.contains("namingo backup 1") && !manifest.contains("unpacked"), "{manifest}");
-    assert_eq!(harness.restore("plain", Some(plain.at())).await.unwrap().digest, plain.digest);
-    assert_eq!(harness.restore("compressed", None).await.unwrap().digest, compressed.digest);
+    assert!(fs::read(&files(&harness, "part-00001")[0]).unwrap().starts_with(&GZIP_MAGIC));
+    assert!(backup.bytes() * 2 < backup.unpacked_bytes(), "{backup:?}");
+    assert_eq!(harness.restore("restored", None).await.unwrap().digest, backup.digest);
 }
 
 #[tokio::test]

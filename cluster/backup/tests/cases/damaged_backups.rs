@@ -3,6 +3,7 @@
 use crate::{CLUSTER, Harness, flipped, owner};
 use backup::{BackupManifest, BackupSource, LogArchiver, create, prune, verify};
 use data_encoding::HEXLOWER;
+use flate2::read::GzDecoder;
 use registry::{
     Command, Timestamp,
     crypto::keys::KeyFingerprint,
@@ -10,21 +11,24 @@ use registry::{
     key_rotation::{KeyActivate, KeyPropose},
 };
 use ring::digest::{SHA256, digest};
-use std::{fs, path::PathBuf, sync::Arc};
+use std::{fs, io::Read, path::PathBuf, sync::Arc};
 use storage::{SimDisk, Store, StoreOptions, codec::LEVEL};
 use test_support::files_below;
 
 impl Harness {
-    /// Backs up rows with a wrong bit in the ROID suffix under correct checksums, as version 0.3.0 did.
+    /// Backs up rows with a wrong bit in the ROID suffix under correct checksums and uncompressed, as 0.3.0 did.
     async fn back_up_unchecked(&self) {
         let backup = self.back_up().await;
         let part = self.folder(&backup).join("part-00001");
-        let mut stream = fs::read(&part).unwrap();
+        let mut stream = Vec::new();
+        GzDecoder::new(fs::File::open(&part).unwrap()).read_to_end(&mut stream).unwrap();
         test_support::forge_snapshot(&mut stream, b"LAB");
         fs::write(part, &stream).unwrap();
 
         let mut fields = serde_json::to_value(backup).unwrap();
-        fields["parts"][0]["sha256"] = HEXLOWER.encode(digest(&SHA256, &stream).as_ref()).into();
+        let sha256 = HEXLOWER.encode(digest(&SHA256, &stream).as_ref());
+        fields["format"] = "namingo backup 1".into();
+        fields["parts"][0] = serde_json::json!({ "octets": stream.len(), "sha256": sha256 });
         let mut backup: BackupManifest = serde_json::from_value(fields).unwrap();
         backup.version = "0.3.0".into();
         let sha256 = HEXLOWER.encode(digest(&SHA256, &serde_json::to_vec(&backup).unwrap()).as_ref());
