@@ -6,7 +6,7 @@ use crate::{
 };
 use clap::Args;
 use registry::{
-    Command, DomainName, Feature, Refusal,
+    Command, DomainName, Refusal,
     auth::Permission,
     contact::ValueHash,
     crypto::document::{Document, Person},
@@ -31,7 +31,7 @@ fn request(name: &str, change: NewLockChange) -> Prepared {
 }
 
 /// Reads and seals contacts that are written as `Ada Lovelace <ada@example.com>`.
-async fn seal_contacts(
+fn seal_contacts(
     context: &Context,
     texts: &[String],
     language: Option<&str>,
@@ -54,11 +54,10 @@ async fn seal_contacts(
         });
     }
 
-    let has_notices = Feature::ChangeNotices.is_on(&context.view().await?)?;
     let seal = |person: &Person| -> Result<Document, ApiError> {
         let document = context.services().seal_person(person)?;
         let (_, address) = ValueHash::of_address(&context.services().keys, &person.email)?;
-        Ok(Document { address: has_notices.then_some(address), ..document })
+        Ok(Document { address: Some(address), ..document })
     };
     people.iter().map(seal).collect()
 }
@@ -81,7 +80,7 @@ impl Mutation for RequestRegistryLock {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
         Ok(request(
             &self.name,
-            NewLockChange::Lock(seal_contacts(context, &self.contacts, self.language.as_deref()).await?),
+            NewLockChange::Lock(seal_contacts(context, &self.contacts, self.language.as_deref())?),
         ))
     }
 }
@@ -102,7 +101,7 @@ pub struct ReplaceLockContacts {
 
 impl Mutation for ReplaceLockContacts {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
-        let contacts = seal_contacts(context, &self.contacts, self.language.as_deref()).await?;
+        let contacts = seal_contacts(context, &self.contacts, self.language.as_deref())?;
         Ok(request(&self.name, NewLockChange::Contacts(contacts)))
     }
 }

@@ -26,7 +26,6 @@ use openraft::{
 use registry::{
     Actor, Backend, Command, Freshness, Outcome, Refusal, RegistrarId, Reply, Request, StampedRequest,
     SvTrid, Timestamp, Unavailable, WriteClient,
-    auth::RequestCredential,
     engine::{feature_level, journal, trace_spans::TraceSpan},
     registrar::LoadCounts,
 };
@@ -91,7 +90,7 @@ impl<C: TypeConfig, N: Network> Backend for Cluster<C, N> {
         mut client: WriteClient<'_>,
     ) -> Result<Outcome, Unavailable> {
         let _span = TraceSpan::of("submit", &by, svtrid);
-        let credential = client.credential_for_log(&self.inner.node.store.view())?;
+        let credential = client.credential;
         let mut request =
             Request { svtrid, issued: self.inner.node.registry_time(), by, command, credential };
         if let Some(refusal) = self.feature_level_refusal(&request).await? {
@@ -108,10 +107,6 @@ impl<C: TypeConfig, N: Network> Backend for Cluster<C, N> {
                     self.inner.record_throttling(&request.by, wait);
                     // The command holds no permit meanwhile, and its deadlines begin again afterwards.
                     wait_for_turn::<C>(wait, client.hang_up.take()).await?;
-                    if let Some(refusal) = self.credential_refusal(&request, client.credential.take()).await?
-                    {
-                        return Ok(Outcome::Refused(refusal));
-                    }
                     charge = Charge::Paid;
                 }
                 Err(SubmitError::OverBudget(retry_after)) => {
@@ -152,17 +147,6 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
             }
             outcome => Err(Unavailable::Storage(format!("a checkpoint had the outcome {outcome:?}"))),
         }
-    }
-
-    /// The refusal for a write whose access has ended while it waited. Apply checks a request that has its credential.
-    async fn credential_refusal(
-        &self,
-        request: &Request,
-        credential: Option<RequestCredential>,
-    ) -> Result<Option<Refusal>, Unavailable> {
-        let Some(credential) = credential.filter(|_| request.credential.is_none()) else { return Ok(None) };
-        let view = Box::pin(self.view(Freshness::Linearizable)).await?;
-        Ok(credential.refusal(&view, &request.by, self.inner.node.registry_time())?)
     }
 
     /// The refusal for a request that needs a higher feature level than the cluster has.

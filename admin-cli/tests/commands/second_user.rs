@@ -9,7 +9,6 @@ use registry::{
     auth::Role,
     cluster::quorum::{Quorum, VoterFacts},
     domain::{DomainAddRem, DomainUpdate},
-    engine::feature_level,
     registrar,
 };
 use std::fs;
@@ -219,7 +218,7 @@ async fn a_removal_is_checked_at_its_request_and_its_approval_but_not_once_it_is
     let mut cluster = two_nodes();
     cluster.quorum =
         Some(Quorum { leader: Some(1), voter_sets: vec![[1, 2].into()], answering, ..Quorum::default() });
-    let node = Node::in_cluster(cluster, feature_level::NEWEST).await;
+    let node = Node::in_cluster(cluster).await;
     let operator = Administrator::of(&node).await;
     let refusal = ["node 1 may not lead", "--force"];
 
@@ -235,7 +234,7 @@ async fn the_removal_of_a_voter_outdates_the_request_to_remove_another() {
     let mut cluster = two_nodes();
     cluster.membership.voters.insert(3);
     cluster.membership.roles.insert(3, registry::cluster::node::NodeRole::Voter);
-    let node = Node::in_cluster(cluster, feature_level::NEWEST).await;
+    let node = Node::in_cluster(cluster).await;
     let operator = Administrator::of(&node).await;
     operator.run("cluster remove-node 2 --yes", 4).await;
     operator.run("cluster remove-node 3 --yes", 4).await;

@@ -71,23 +71,17 @@ async fn a_late_payment_is_taxed_and_reconciled_on_its_day() {
 }
 
 #[tokio::test]
-async fn the_days_in_a_file_of_payments_are_ignored_below_level_9() {
-    for level in [8, 9] {
-        let node = Node::at_level(level).await;
-        node.create_registrars(&["alpha"]).await;
-        run_line(&node, "billing account alpha EUR").await;
-        let file = "registrar,amount,currency,reference,booking date\n\
+async fn an_unreadable_day_stops_a_file_of_payments() {
+    let node = Node::start().await;
+    node.create_registrars(&["alpha"]).await;
+    run_line(&node, "billing account alpha EUR").await;
+    let file = "registrar,amount,currency,reference,booking date\n\
             alpha,1.00,EUR,B1,2026-12-30\nalpha,2.00,EUR,B2,01/02/2027";
-        fs::write(node.data_dir().join("paid.csv"), file).unwrap();
+    fs::write(node.data_dir().join("paid.csv"), file).unwrap();
 
-        let output = run_on(&node, &["billing", "pay", "--file", "paid.csv"]).await;
-        if level == 8 {
-            assert_has(&output.out, &["2 payments are posted"]);
-            assert_has(&output.err, &["its days are ignored"]);
-        } else {
-            assert_has(&output.err, &["paid.csv:3", "or remove the column of days", "Nothing was posted"]);
-        }
-    }
+    let output = run_on(&node, &["billing", "pay", "--file", "paid.csv"]).await;
+
+    assert_has(&output.err, &["paid.csv:3", "or remove the column of days", "Nothing was posted"]);
 }
 
 #[tokio::test]

@@ -218,15 +218,6 @@ async fn extra_addresses_stay_until_an_update_names_them() {
 
     run_line(&node, "zone provider update quay --extra-address 192.0.2.1=none").await;
     assert_eq!(run_line(&node, "zone provider list").await.matches("also answers").count(), 1);
-
-    // Without Raft, only a dry run checks the level.
-    let older = Node::at_level(7).await;
-    run_line(&older, "zone provider add quay").await;
-    let update = "zone provider update quay --dry-run --server 192.0.2.1:53";
-    run_line(&older, update).await;
-    let with_extra = format!("{update} --extra-address 192.0.2.1=2001:db8::1");
-    let output = run_on(&older, &Vec::from_iter(with_extra.split(' '))).await;
-    assert!(output.status == 1 && output.err.contains("level 8"), "{}", output.err);
 }
 
 #[tokio::test]

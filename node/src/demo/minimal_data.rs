@@ -49,7 +49,7 @@ fn dns_domain(seeder: &Seeder<'_>) -> String {
 /// Creates everything except the domain of [`domain_name`].
 pub async fn create_base(seeder: &Seeder<'_>) -> Result<(), JobError> {
     let is_sandbox = registry::repository::is_sandbox(&seeder.view())?;
-    let mut defaults = Policy::for_new_tld(feature_level::current(&seeder.view())?);
+    let mut defaults = Policy::for_new_tld();
     if is_sandbox {
         defaults = super::sandbox::policy(seeder, defaults).await?;
     }

@@ -5,7 +5,6 @@ use crate::{jobs::JobError, random::random};
 use registry::{
     Actor, Command, Timestamp,
     billing::{AccountSet, BankAccount, Currency, Money, RecordPayment, Seller, SellerSet, VatAt},
-    engine::feature_level,
     host::HostCreate,
     registrar::{self, PostalAddress},
     tld::{Amounts, Policy, ReservationType, ReserveLabel, SetPremiumClass, TldCreate},
@@ -51,7 +50,7 @@ pub fn name_servers(registrar: &str) -> Vec<String> {
 /// Returns the registrars as actors, in the order of [`REGISTRARS`].
 pub async fn create(seeder: &Seeder<'_>) -> Result<Vec<Actor>, JobError> {
     let mut commands = vec![Command::SellerSet(Box::new(SellerSet { seller: seller() }))];
-    let defaults = Policy::for_new_tld(feature_level::current(&seeder.view())?);
+    let defaults = Policy::for_new_tld();
     for (name, file) in POLICIES {
         let written = operations::read_policy(file);
         let absent = Policy::keys_kept_if_omitted().filter(|key| !written.has(key));

@@ -19,7 +19,7 @@ use registry::{
     audit::daily_usage_counts::{self, DayKey, Usage, UsageCount},
     billing::{self, ExchangeRates, PaymentReference},
     domain::{self, Domain, DomainDelete, DomainRenew, DomainTransfer, DomainUpdate, TransferOp},
-    engine::{feature_level, scheduler},
+    engine::scheduler,
     types::{
         authinfo::{AuthProof, NewAuthInfo},
         time,
@@ -226,9 +226,8 @@ impl History<'_> {
         if (days_ago < LOGGED_DAYS || days_ago % 5 == 0)
             && let Some((name, sponsor, _)) = self.choose(known, |sponsor| (sponsor == 0) == is_losing)?
         {
-            let level = feature_level::current(&self.seeder.view())?;
             let secret = format!("Aa-{:032x}", crate::random::random_u128());
-            let authinfo = NewAuthInfo::new(self.seeder.keys(), level, random(), &secret)?;
+            let authinfo = NewAuthInfo::new(self.seeder.keys(), random(), &secret)?;
             let gaining = if is_losing { 1 + self.below(REGISTRARS.len() - 1) } else { 0 };
             let proof = authinfo.stored.map_or(AuthProof::Missing, AuthProof::Matches);
             self.transfers.push((name.clone(), gaining, proof));

@@ -121,7 +121,7 @@ fn find(view: &View, kind: ObjectKind, name: &str, as_of: DateTime) -> Result<Pa
 
     let limit = if kind == ObjectKind::Host && !registry::indexes::has_journal(view)? {
         let rows = history::RENAMES_SCANNED_MAX;
-        format!(" (former names are searched in the last {rows} rows until level 5 has built its indexes)")
+        format!(" (former names are searched in the last {rows} rows until the indexes are built)")
     } else {
         String::new()
     };

@@ -7,7 +7,7 @@ use crate::{
 };
 use clap::Args;
 use registry::{
-    Actor, Command, CommandKind, Feature, Outcome, Refusal, Timestamp,
+    Actor, Command, CommandKind, Outcome, Refusal, Timestamp,
     audit::history::{Author, CommandPreview, PreviewDraft, preview_command},
     auth::{
         Permission,
@@ -234,7 +234,7 @@ impl Mutation for RejectApproval {
 async fn title(context: &Context, number: u64) -> Result<Option<CommandTitle>, ApiError> {
     let view = context.view().await?;
     match approval::by_number(&view, number) {
-        Ok(Approval { planned: Some(command), author, .. }) if Feature::ApprovalTitles.is_on(&view)? => {
+        Ok(Approval { planned: Some(command), author, .. }) => {
             Ok(command_title::of(&view, &command, author.is_operator()))
         }
         _ => Ok(None),
@@ -247,9 +247,6 @@ async fn summarize(context: &Context, number: u64) -> Result<Vec<String>, ApiErr
     let Ok(Approval { planned: Some(command), author, .. }) = approval::by_number(&view, number) else {
         return Ok(Vec::new());
     };
-    if !Feature::ApprovalSummaries.is_on(&view)? {
-        return Ok(Vec::new());
-    }
 
     let at = context.services().backend.now();
     let (preview, mut comparison) = try_requested(&view, author, command.clone(), at).await?;

@@ -6,14 +6,13 @@ use crate::{
 };
 use clap::Args;
 use registry::{
-    Command, EmailAddress, Feature,
+    Command, EmailAddress,
     auth::sign_in::{self, LinkChannel, RegistrarAccredit, UserEmailSet, UserInvite, UserLinkKind},
     contact::ValueHash,
     crypto::seal::Sealed,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use storage::View;
 
 /// Invites a user by a single-use link. The user chooses a password and sets up a second factor.
 #[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -42,11 +41,9 @@ impl InviteUser {
     pub(crate) async fn command(self, context: &Context) -> Result<UserInvite, ApiError> {
         let InviteUser { name, role, registrar, email, until, language } = self;
         let email = seal_email(context, &name, email)?;
-        let view = context.view().await?;
-        let stored = sign_in::load(&view, &name)?;
+        let stored = sign_in::load(&context.view().await?, &name)?;
         let unconfirmed = email.as_ref().or(stored.unconfirmed_email()).filter(|_| stored.email.is_none());
-        let mailbox = mailbox(context, &view, &name, unconfirmed)?;
-        drop(view);
+        let mailbox = mailbox(context, &name, unconfirmed)?;
 
         let Some(role) = role else {
             if registrar.is_some() || until.is_some() || language.is_some() {
@@ -163,25 +160,16 @@ pub struct SetUserEmail {
 impl Mutation for SetUserEmail {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
         let email = seal_email(context, &self.name, self.email)?;
-        let mailbox = mailbox(context, &context.view().await?, &self.name, email.as_ref())?;
+        let mailbox = mailbox(context, &self.name, email.as_ref())?;
         Ok(Prepared::new(Command::UserEmailSet(Box::new(UserEmailSet { name: self.name, email, mailbox }))))
     }
 }
 
 /// The quota that a link to this address counts against.
-fn mailbox(
-    context: &Context,
-    view: &View,
-    user: &str,
-    email: Option<&Sealed>,
-) -> Result<Option<ValueHash>, ApiError> {
+fn mailbox(context: &Context, user: &str, email: Option<&Sealed>) -> Result<Option<ValueHash>, ApiError> {
     let services = context.services();
-    Ok(match services.user_email(user, email) {
-        Some(address) if Feature::LinksPerMailbox.is_on(view)? => {
-            Some(ValueHash::of_address(&services.keys, &address)?.0.for_user_links())
-        }
-        _ => None,
-    })
+    let Some(address) = services.user_email(user, email) else { return Ok(None) };
+    Ok(Some(ValueHash::of_address(&services.keys, &address)?.0.for_user_links()))
 }
 
 fn seal_email(context: &Context, user: &str, address: Option<String>) -> Result<Option<Sealed>, ApiError> {

@@ -197,10 +197,8 @@ pub struct AssignTransaction {
 
 impl Mutation for AssignTransaction {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
-        // The rule checks this only with `Feature::AtomicCardPayments`, and the duplicates arise without it.
         let view = context.view().await?;
         if let Some(found) = billing::bank_transaction(&view, self.transaction)? {
-            found.booking.ensure_assignable(&view)?;
             ensure_own_currency(&view, &self.registrar, found.booking.money.currency)?;
         }
 

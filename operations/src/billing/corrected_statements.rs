@@ -3,10 +3,7 @@
 use super::bank_transactions::sealed_details;
 use crate::{ApiError, Context};
 use finance::{DoubtKind, StatementLine};
-use registry::{
-    billing::{BankState, BankTransaction},
-    engine::feature::Feature,
-};
+use registry::billing::{BankState, BankTransaction};
 use storage::View;
 
 /// The reasons that lie in a file, or in the choice of its columns. The others are about the payment, and another file
@@ -21,7 +18,7 @@ pub(super) fn is_correction(
     line: &StatementLine,
     has_payer: bool,
 ) -> Result<bool, ApiError> {
-    if matches!(known.state, BankState::Posted(_)) || !Feature::CorrectedStatements.is_on(view)? {
+    if matches!(known.state, BankState::Posted(_)) {
         return Ok(false);
     }
     let details = sealed_details(context, view, &known.booking)?.unwrap_or_default();

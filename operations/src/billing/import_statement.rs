@@ -16,7 +16,7 @@ use registry::{
         Payer,
     },
     crypto::sealed_values,
-    engine::{apply, feature::Feature},
+    engine::apply,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -211,20 +211,9 @@ impl ImportPlan {
         name: &str,
         mut statement: BankStatement,
     ) -> Result<(), ApiError> {
-        if !Feature::PendingPaymentsWait.is_on(view)? {
-            for line in statement.lines.extract_if(.., |line| line.is_pending()) {
-                let detail = line.doubt.map(|doubt| doubt.detail).unwrap_or_default();
-                statement.notices.push(format!(
-                    "skipped {} of {}, which may not be booked ({detail})",
-                    line.money,
-                    line.day.date()
-                ));
-            }
-        }
         mark_other_accounts(view, &mut statement)?;
         self.import.formats.append(&mut statement.formats);
 
-        let can_accept = Feature::CorrectedStatements.is_on(view)?;
         let file = u64::from_be_bytes(random()?);
         let mut candidates = Vec::new();
         for mut line in statement.lines {
@@ -247,15 +236,12 @@ impl ImportPlan {
             }
 
             let difference = line.difference.filter(|_| !line.is_pending());
-            if let Some(difference) = difference.filter(|_| !can_accept && line.doubt.is_none()) {
-                line.doubt = Some(DoubtKind::Unbalanced.because(&difference.to_string()));
-            }
             candidates.push(Candidate {
                 booking: self.known.identify(view, &line, payer.as_ref())?,
                 line,
                 payer,
                 replaces: None,
-                imbalance: difference.filter(|_| can_accept).map(|difference| Imbalance { file, difference }),
+                imbalance: difference.map(|difference| Imbalance { file, difference }),
             });
         }
 
@@ -356,19 +342,14 @@ impl ImportPlan {
         view: &View,
     ) -> Result<(StatementImported, Option<Prepared>), ApiError> {
         let ImportPlan { mut result, mut import, mut candidates, days, .. } = self;
-        if !import.formats.is_empty() && !Feature::RememberedBankColumns.is_on(view)? {
-            import.formats.clear();
-            result.notices.push("the columns can't be remembered before `cluster upgrade`".into());
-        }
 
         // The rule needs all transactions of a day to tell a second payment from a duplicate.
         let total = candidates.len();
         candidates.retain(|candidate| days.contains(&candidate.booking.day));
-        let marks_duplicates = Feature::DuplicatesAcrossFormats.is_on(view)?;
         let services = context.services();
         for candidate in &candidates {
             let doubt = candidate.line.doubt.as_ref().map(|doubt| doubt.kind);
-            let is_duplicate = marks_duplicates && doubt == Some(DoubtKind::Duplicate);
+            let is_duplicate = doubt == Some(DoubtKind::Duplicate);
             let keys = services.keys.for_repository(&services.repository);
             let booking = candidate.booking.clone();
             let details = candidate.details(TEXT_MAX);

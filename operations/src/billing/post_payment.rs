@@ -5,10 +5,7 @@ use super::{
     registrar_accounts::ensure_own_currency,
 };
 use crate::{ApiError, ApiErrorKind, Context, Mutation, Prepared, Query, Receipt, Workflow, context::scan};
-use registry::{
-    Actor, Command, Feature, Outcome, Refusal, Timestamp, billing,
-    engine::{apply, feature_level},
-};
+use registry::{Actor, Command, Outcome, Refusal, Timestamp, billing, engine::apply};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use storage::View;
@@ -106,12 +103,6 @@ fn payment_command(view: &View, payment: PostPayment) -> Result<billing::RecordP
 }
 
 fn check_payment(view: &View, by: &Actor, payment: PostPayment, now: Timestamp) -> Result<(), ApiError> {
-    // A dry run of the rule doesn't look at the level.
-    let level = feature_level::current(view)?;
-    if payment.day.is_some() && !Feature::PaymentDays.is_on_at(level) {
-        return Err(Refusal::LevelNeeded { needed: Feature::PaymentDays.level(), level }.into());
-    }
-
     let payment = payment_command(view, payment)?;
     match apply::dry_run(view, by, &Command::RecordPayment(payment.clone()), now)?.0 {
         Outcome::Refused(Refusal::Exists { .. }) => ensure_same_payment(view, &payment).map(drop),

@@ -7,7 +7,7 @@ use crate::{
 };
 use clap::Args;
 use registry::{
-    Command, DomainName, Feature, Timestamp,
+    Command, DomainName, Timestamp,
     cases::{self, CaseAction, Measure, MeasureKind, MeasureOrder},
     domain,
     types::idn,
@@ -115,14 +115,9 @@ impl MeasureOptions {
         else {
             return Ok(());
         };
-        let waits = if Feature::RemovalsWithheldBySource.is_on(view)? {
-            "leave them in it"
-        } else {
-            "stop its publication"
-        };
         let message = format!(
             "this takes {removed} domains out of the zone {zone}, whose shrink check allows {allowed} now; nothing was \
-             done. Add `--shrink approve`, or `--shrink wait` to {waits} until `zone approve`"
+             done. Add `--shrink approve`, or `--shrink wait` to leave them in it until `zone approve`"
         );
         Err(ApiError::bad_request("shrink", message))
     }

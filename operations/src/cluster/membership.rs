@@ -5,7 +5,7 @@ use crate::{
 };
 use clap::Args;
 use registry::{
-    Command, CommandField, Feature, Refusal, Reply,
+    Command, CommandField, Refusal, Reply,
     cluster::{
         node::{self, NodeRole},
         quorum::VoterChange,
@@ -130,7 +130,7 @@ impl RemoveNode {
 
         if !is_marked {
             let mut remove = node::NodeRemove::new(id, role);
-            if known.voters.contains(&id) && !self.force && Feature::RemovalsSeeEachOther.is_on(&view)? {
+            if known.voters.contains(&id) && !self.force {
                 remove.earlier_removals = Some(node::count_removals(&view)?);
             }
             context.write(Command::NodeRemove(remove)).await.map_err(explain)?;

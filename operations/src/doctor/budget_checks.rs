@@ -1,13 +1,9 @@
 //! Checks that registrars have a write budget, and names those that stay at its limit.
 
-use super::{DoctorCheck, DoctorFinding, FindingStatus, finding::comma_separated};
+use super::{DoctorCheck, DoctorFinding, finding::comma_separated};
 use crate::ClusterLoad;
-use registry::{
-    engine::feature_level,
-    registrar::{self, WriteBudget},
-    repository::RepositorySettings,
-};
-use storage::{StorageError, View, codec};
+use registry::registrar::{self, WriteBudget};
+use storage::{StorageError, View};
 
 const CHECK: DoctorCheck = DoctorCheck::WriteBudget;
 /// An edge on 2 Mbit/s keeps up with six registrars at this rate.
@@ -34,13 +30,6 @@ pub(super) fn check(view: &View, load: &ClusterLoad) -> Result<Vec<DoctorFinding
 fn missing_default(view: &View) -> Result<Option<DoctorFinding>, StorageError> {
     if WriteBudget::of_repository(view)?.is_limited() {
         return Ok(None);
-    }
-
-    let write_budget = WriteBudget::new(ADVISED_PER_SECOND, None);
-    let needed = codec::level_of(&RepositorySettings { write_budget, ..RepositorySettings::default() });
-    if feature_level::current(view)? < needed {
-        let note = format!("Write budgets need feature level {needed}. Set one after the upgrade.");
-        return Ok(Some(CHECK.finding(FindingStatus::Ok, "", note)));
     }
 
     let message = "No default write budget is set, so one registrar's program can delay all others.";

@@ -8,7 +8,7 @@ use super::{
 };
 use crate::{ApiError, registrar::onboarding::has_password};
 use registry::{
-    Feature, RegistrarId, Timestamp,
+    RegistrarId, Timestamp,
     audit::daily_usage_counts,
     auth::{self, Permission, Role, sign_in},
     billing,
@@ -92,11 +92,7 @@ fn approval(view: &View) -> Result<Option<DoctorFinding>, StorageError> {
     let message =
         "One staff user alone can make a registrar's API token, password or user, and then act as it.";
     let command = "namingo-admin approval settings --registrar-access true";
-    let finding = Approval.warning("", message);
-    Ok(Some(match Feature::RegistrarAccessApproval.is_on(view)? {
-        true => finding.with_command(command),
-        false => finding.with_step(format!("Run `namingo-admin cluster upgrade`, and then `{command}`.")),
-    }))
+    Ok(Some(Approval.warning("", message).with_command(command)))
 }
 
 fn redirects(view: &View) -> Result<Option<DoctorFinding>, StorageError> {
@@ -106,11 +102,7 @@ fn redirects(view: &View) -> Result<Option<DoctorFinding>, StorageError> {
 
     let message = "One staff user alone, or another registrar's rename of a host, can redirect a domain.";
     let command = "namingo-admin approval settings --delegations true";
-    let finding = Redirects.warning("", message);
-    Ok(Some(match Feature::ApprovalForDelegations.is_on(view)? {
-        true => finding.with_command(command),
-        false => finding.with_step(format!("Run `namingo-admin cluster upgrade`, and then `{command}`.")),
-    }))
+    Ok(Some(Redirects.warning("", message).with_command(command)))
 }
 
 fn programs(view: &View) -> Result<Vec<DoctorFinding>, StorageError> {
@@ -180,9 +172,6 @@ fn with_bounces_remedy(
     user: &str,
 ) -> Result<DoctorFinding, StorageError> {
     let command = format!("namingo-admin user update {user} --role bounces --program true");
-    if !Feature::BouncePermission.is_on(view)? {
-        return Ok(finding.with_step(format!("Run `namingo-admin cluster upgrade`, and then `{command}`.")));
-    }
 
     // The upgrade leaves a custom role of this name as it is.
     if let Some(role) = auth::role_by_name(view, "bounces")?

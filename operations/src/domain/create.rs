@@ -115,7 +115,7 @@ impl Mutation for CreateDomain {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
         let object = self.application.then_some(LaunchObject::Application);
         let launch = LaunchCreate { object, notice: self.notice()?, ..LaunchCreate::default() };
-        let authinfo = hash_authinfo(context, self.authinfo.as_ref()).await?;
+        let authinfo = hash_authinfo(context, self.authinfo.as_ref())?;
         let name_servers = parse_name_servers(&context.view().await?, &self.name, self.name_servers)?;
         let secdns = parse_dnssec(&self.name, &self.ds, &self.keys)?;
         let create = domain::DomainCreate {

@@ -8,7 +8,6 @@ use crate::{
 use registry::{
     Command,
     domain::{DomainUpdate, TransferOp},
-    engine::feature_level,
     types::authinfo::{AuthInfoStrength, AuthProof, NewAuthInfo},
 };
 
@@ -23,21 +22,17 @@ pub struct SetAuthInfo {
 
 impl Mutation for SetAuthInfo {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
-        let authinfo = Some(hash_authinfo(context, self.authinfo.as_ref()).await?);
+        let authinfo = Some(hash_authinfo(context, self.authinfo.as_ref())?);
         let update = DomainUpdate { name: self.name, authinfo, ..DomainUpdate::default() };
         Ok(Prepared::with_reason(Command::DomainUpdate(Box::new(update)), self.reason))
     }
 }
 
-pub(super) async fn hash_authinfo(
-    context: &Context,
-    secret: Option<&Secret>,
-) -> Result<NewAuthInfo, ApiError> {
+pub(super) fn hash_authinfo(context: &Context, secret: Option<&Secret>) -> Result<NewAuthInfo, ApiError> {
     let Some(secret) = secret else {
         return Ok(NewAuthInfo { strength: AuthInfoStrength::Empty, stored: None });
     };
-    let level = feature_level::current(&context.view().await?)?;
-    NewAuthInfo::new(&context.services().keys, level, random()?, secret.expose()).map_err(|_| no_keys())
+    NewAuthInfo::new(&context.services().keys, random()?, secret.expose()).map_err(|_| no_keys())
 }
 
 /// Requests the transfer of a domain to the user's registrar.

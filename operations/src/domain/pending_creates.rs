@@ -3,7 +3,7 @@
 use crate::{ApiError, Context, DateTime, Effect, Mutation, Prepared, Query, context::scan};
 use clap::Args;
 use registry::{
-    Command, DomainId, DomainName, Feature, Refusal, contact,
+    Command, DomainId, DomainName, Refusal, contact,
     domain::{self, Domain, DomainDecide},
     registrar, tld,
 };
@@ -150,7 +150,7 @@ fn decision(
         }
         id = found.id;
     }
-    Ok(DomainDecide { name, approve, id: Feature::DecisionsNameTheirCreate.is_on(view)?.then_some(id) })
+    Ok(DomainDecide { name, approve, id: Some(id) })
 }
 
 /// Whose create a decision is about.

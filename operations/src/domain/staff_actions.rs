@@ -90,7 +90,7 @@ impl Mutation for UpdateDomain {
         if self.add.iter().chain(&self.remove).any(|word| Status::parse(word) == Some(Status::ServerHold)) {
             context.ensure_permission(&view, Permission::DomainHold)?;
         }
-        let measure = super::staff_measure(&view, context.actor(), self.measure, &self.add, &self.remove)?;
+        let measure = super::staff_measure(context.actor(), self.measure, &self.add, &self.remove)?;
         let update = domain::DomainUpdate { measure, ..update_command(&view, self)? };
         Ok(Prepared::with_reason(Command::DomainUpdate(Box::new(update)), reason))
     }

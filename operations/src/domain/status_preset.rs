@@ -1,11 +1,10 @@
 //! The lock and the hold of staff, as the `measure` of an update.
 
 use crate::ApiError;
-use registry::{Actor, Feature, restriction::StaffMeasure};
+use registry::{Actor, restriction::StaffMeasure};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
-use storage::View;
 
 /// A measure of staff with a fixed set of statuses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -28,9 +27,8 @@ impl StatusPreset {
     }
 }
 
-/// The measure of an update's command. Registrars have none, and neither has a cluster before its upgrade.
+/// The measure of an update's command. Registrars have none.
 pub(crate) fn staff_measure(
-    view: &View,
     by: &Actor,
     preset: Option<StatusPreset>,
     add: &[String],
@@ -45,5 +43,5 @@ pub(crate) fn staff_measure(
             format!("a {} must either add or remove exactly: {}", measure.as_str(), statuses.join(", "));
         return Err(ApiError::bad_request("measure", message));
     }
-    Ok(if Feature::StaffMeasures.is_on(view)? { measure } else { StaffMeasure::Update })
+    Ok(measure)
 }

@@ -10,7 +10,7 @@ use escrow::{
     RecordTime, RegistrarRecord, ReservedRecord, RgpRecord, TransferRecord,
 };
 use registry::{
-    Feature, Timestamp,
+    Timestamp,
     contact::{
         self, ContactData, ContactRole, Disclose, DiscloseItem, PostalInfo, PostalInfoType, PreparedContact,
     },
@@ -85,7 +85,6 @@ pub(crate) struct Importer {
     /// The hash of a password that nobody knows, for imported registrars.
     password: OnceLock<String>,
     watermark: Option<RecordTime>,
-    keeps_expired_stages: bool,
 }
 
 /// The converted objects, their positions in the request, and why others could not be converted.
@@ -99,7 +98,6 @@ impl Importer {
             repository: repository::load(view)?,
             password: OnceLock::new(),
             watermark,
-            keeps_expired_stages: Feature::ImportKeepsExpiredStages.is_on(view)?,
         })
     }
 
@@ -260,7 +258,7 @@ impl Importer {
 
         Ok(ImportedDomain {
             is_deleted: domain.past.computed.iter().any(|status| status == "pendingDelete"),
-            is_on_hold: if self.keeps_expired_stages { is_on_hold(&domain.past) } else { None },
+            is_on_hold: is_on_hold(&domain.past),
             provenance: provenance(domain.past)?,
             expiry: timestamp(domain.expiry.ok_or(ConvertError::NoExpiry)?),
             registrant: domain.registrant,

@@ -1,9 +1,6 @@
 //! Imports the objects of another registry, batch by batch.
 
-use super::{
-    convert_for_import::{ConvertedBatch, Importer},
-    import_steps::ImportStepView,
-};
+use super::{convert_for_import::Importer, import_steps::ImportStepView};
 use crate::{
     ApiError, ApiErrorKind, Context, DateTime, Mutation, Prepared, Query, SubmittedCommand, Workflow,
     operation::MutationReply, tld::show::find_tld,
@@ -11,11 +8,8 @@ use crate::{
 use clap::Args;
 use escrow::{ObjectRecord, RecordMeta, RecordTime};
 use registry::{
-    Command, DomainName, Freshness, Outcome, Reply, RuleError,
-    engine::{
-        feature::Feature,
-        tables::{IMPORT, TLD},
-    },
+    Command, DomainName, Freshness, Outcome, Reply,
+    engine::tables::{IMPORT, TLD},
     import,
     types::dnssec::hex,
 };
@@ -51,14 +45,12 @@ pub struct BeginImport {
 }
 
 impl Mutation for BeginImport {
-    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
         let bytes = data_encoding::HEXLOWER_PERMISSIVE.decode(self.source.as_bytes()).ok();
         let source = bytes.and_then(|bytes| bytes.try_into().ok());
         let bad = || ApiError::bad_request("source", "a SHA-256 has 64 hexadecimal digits");
 
-        // A plain import must also work below the level that records steps.
-        let is_tracked = self.move_settings.is_some()
-            || (self.reports_steps && Feature::ImportProgress.is_on(&context.view().await?)?);
+        let is_tracked = self.move_settings.is_some() || self.reports_steps;
         let progress = import::ImportProgress { move_settings: self.move_settings, steps: Vec::new() };
         let begin = import::ImportBegin {
             tlds: self.zones,
@@ -109,11 +101,9 @@ impl Workflow for SendImportBatch {
     async fn execute(self, context: &Context) -> Result<BatchImported, ApiError> {
         let SendImportBatch { import, part, .. } = self;
         let services = context.services();
-        let view = context.view().await?;
-        let importer = Importer::new(&services.keys, &view, self.watermark)?;
-        let convert = move || refuse_early(&view, importer.convert_batch(self));
-        let sealed = net::blocking(convert).await;
-        let (items, positions, mut refused) = sealed.map_err(|_| internal_error())??;
+        let importer = Importer::new(&services.keys, &context.view().await?, self.watermark)?;
+        let sealed = net::blocking(move || importer.convert_batch(self)).await;
+        let (items, positions, mut refused) = sealed.map_err(|_| internal_error())?;
 
         wait_for_turn(context, import, part).await?;
         let epoch = items.iter().find_map(import::ImportItem::epoch);
@@ -163,32 +153,6 @@ async fn wait_for_turn(context: &Context, number: u64, batch: u32) -> Result<(),
         let _ = timeout(TURN_POLL_INTERVAL, submitted.changed()).await;
     }
     Ok(())
-}
-
-/// Refuses the hosts that the rule still accepts at the cluster's feature level, although they lead to a broken link.
-fn refuse_early(view: &View, batch: ConvertedBatch) -> Result<ConvertedBatch, ApiError> {
-    if Feature::PurgeUnlinksHosts.is_on(view)? {
-        return Ok(batch);
-    }
-
-    let (all, all_positions, mut refused) = batch;
-    let mut items = Vec::new();
-    let mut positions = Vec::new();
-    for (item, position) in all.into_iter().zip(all_positions) {
-        let checked = match &item {
-            import::ImportItem::Host(host) => host.ensure_not_below_pending_create(view),
-            _ => Ok(()),
-        };
-        match checked {
-            Ok(()) => {
-                items.push(item);
-                positions.push(position);
-            }
-            Err(RuleError::Refused(reason)) => refused.push((position, reason.to_string())),
-            Err(stop) => return Err(stop.into()),
-        }
-    }
-    Ok((items, positions, refused))
 }
 
 /// What the files say of a domain, to distinguish it from another one with the same name.

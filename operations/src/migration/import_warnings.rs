@@ -7,7 +7,7 @@ use crate::{
     tld::policy::diff::pluralize,
 };
 use registry::{
-    CommandField, DomainName, Feature, RuleError, Timestamp,
+    CommandField, DomainName, RuleError, Timestamp,
     billing::{self, Money, Order},
     domain::{Domain, DomainStage},
     engine::event::BillableService,
@@ -122,10 +122,9 @@ fn for_label(view: &View, label: &ImportedLabel, at: Timestamp) -> Result<Vec<No
     let NameLocation::Registrable { tld, .. } = tld::locate(view, &name)? else { return Ok(Vec::new()) };
     let old = tld::label_entry_by_id(view, tld.id, name.label())?;
     let class = label.class.as_deref().filter(|class| *class != billing::STANDARD);
-    let merges = Feature::ImportMergesLabels.is_on(view)?;
     let conflicts = old.as_ref().is_some_and(|old| {
-        let state = label.kind.is_some() && label.kind != old.kind && (old.kind.is_some() || !merges);
-        state || class.is_some() && class != old.class.as_deref() && (old.class.is_some() || !merges)
+        let state = label.kind.is_some() && label.kind != old.kind && old.kind.is_some();
+        state || class.is_some() && class != old.class.as_deref() && old.class.is_some()
     });
     Ok(applicable([
         (label.kind.is_none() && class.is_none(), Ignored, "has neither a state nor a premium price class"),

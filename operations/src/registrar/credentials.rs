@@ -3,13 +3,12 @@
 use crate::{ApiError, Context, DateTime, Mutation, Open, Prepared, Query, context::scan};
 use clap::Args;
 use registry::{
-    Command, CommandField, Feature, Refusal,
+    Command, CommandField, Refusal,
     audit::{
         history::Author,
         registrar_credentials::{self, Credential},
     },
     auth::user_by_name,
-    engine::feature_level,
     registrar::{self, CredentialKind},
     webhook::{self, WebhookDelete},
 };
@@ -87,7 +86,7 @@ pub struct DeleteWebhook {
 }
 
 impl Mutation for DeleteWebhook {
-    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
         let invalid = || {
             ApiError::bad_request(
                 "id",
@@ -95,11 +94,6 @@ impl Mutation for DeleteWebhook {
             )
         };
         let id = webhook::parse_id(&self.id).ok_or_else(invalid)?;
-
-        let level = feature_level::current(&context.view().await?)?;
-        if !Feature::StaffDeleteWebhooks.is_on_at(level) {
-            return Err(Refusal::LevelNeeded { needed: Feature::StaffDeleteWebhooks.level(), level }.into());
-        }
         Ok(Prepared::new(Command::WebhookDelete(WebhookDelete { id })))
     }
 }

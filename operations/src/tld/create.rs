@@ -38,7 +38,7 @@ impl CreateTld {
     /// The same request for an example, with that example's contacts.
     #[must_use]
     pub fn with_example(self, example: Option<PolicyExample>) -> CreateTld {
-        let Some(policy) = example.map(|it| it.policy(registry::engine::feature_level::NEWEST)) else {
+        let Some(policy) = example.map(PolicyExample::policy) else {
             return self;
         };
         let contacts_required = policy.contacts.into_iter().map(Into::into).collect();
@@ -47,8 +47,7 @@ impl CreateTld {
 }
 
 impl Mutation for CreateTld {
-    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
-        let level = registry::engine::feature_level::current(&context.view().await?)?;
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
         let policy = tld::Policy {
             data: self.model.into(),
             contacts: self.contacts_required.into_iter().map(Into::into).collect(),
@@ -56,7 +55,7 @@ impl Mutation for CreateTld {
                 true => tld::AdmittedRegistrars::These(Vec::new()),
                 false => tld::AdmittedRegistrars::All,
             },
-            ..self.example.map_or_else(|| tld::Policy::for_new_tld(level), |example| example.policy(level))
+            ..self.example.map_or_else(tld::Policy::for_new_tld, PolicyExample::policy)
         };
         let create = tld::TldCreate { name: self.name, roid_suffix: self.roid_suffix, policy };
         if !self.adopt_hosts {

@@ -3,7 +3,7 @@
 
 use crate::Caveat;
 use registry::{
-    Command, DomainName, Feature, duties,
+    Command, DomainName, duties,
     tld::{self, ReservationType, Tld},
     view::state_time,
     zone::{self, ZoneDecision},
@@ -22,8 +22,7 @@ pub(crate) fn left_out(view: &View, command: &Command) -> Result<Option<Caveat>,
             tlds.insert(name);
         }
     }
-    let can_include = matches!(command, Command::TldPause(it) if it.inner.is_empty())
-        && Feature::InnerTldPauses.is_on(view)?;
+    let can_include = matches!(command, Command::TldPause(it) if it.inner.is_empty());
     Ok((!tlds.is_empty()).then_some(Caveat::InnerTldsLeftOut { tlds, can_include }))
 }
 

@@ -2,7 +2,7 @@
 
 use crate::Caveat;
 use registry::{
-    Command, DomainName, Feature, Timestamp,
+    Command, DomainName, Timestamp,
     clearinghouse::{
         TmchList, list_state,
         lordn::{LordnKind, LordnQueue},
@@ -31,11 +31,6 @@ pub(crate) fn for_tld(
     }
 
     let mut warnings = Vec::new();
-    if !Feature::ClaimsAfterRelease.is_on(view)? {
-        let level = Feature::ClaimsAfterRelease.level();
-        warnings
-            .push(format!("{REQUIRED}. They get them only if you release them at feature level {level}."));
-    }
     let queue = LordnQueue { tld: name.clone(), kind: LordnKind::Claims };
     if queue.account_zone(view)?.is_none() {
         warnings.push(format!(

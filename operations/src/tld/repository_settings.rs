@@ -111,7 +111,7 @@ impl UpdateSettings {
             registrar_api: self.registrar_api.unwrap_or(old.registrar_api),
             write_budget: requested_budget(self.max_writes_per_second, self.write_burst)?
                 .unwrap_or(old.write_budget),
-            // The default is not stored, so it can be set at any feature level.
+            // The default is not stored.
             epp_wait_max_s: self
                 .max_wait_seconds
                 .or(old.epp_wait_max_s)

@@ -137,7 +137,7 @@ impl Workflow for ReleaseLabels {
     }
 }
 
-/// One label has a command of its own, which every feature level knows.
+/// One label has a command of its own.
 fn prepare_batch(batch: LabelBatch) -> Prepared {
     Prepared::new(match batch.labels.as_slice() {
         [label] => batch.command_for(label),

@@ -10,7 +10,6 @@ pub use target::{WebhookTarget, WebhookUrlError};
 use crate::{ApiError, Services, auth::password_hasher::random};
 use data_encoding::BASE64;
 use registry::{
-    Feature,
     crypto::document::{self, Document},
     webhook::{SigningSecret, Webhook, WebhookCreate, event::TYPES},
 };
@@ -18,12 +17,7 @@ use storage::View;
 
 impl Services {
     /// Checks a new endpoint, and generates its secret. The reason of an error is the field at fault.
-    pub fn prepare_webhook(
-        &self,
-        view: &View,
-        url: &str,
-        event_types: &[String],
-    ) -> Result<WebhookCreate, ApiError> {
+    pub fn prepare_webhook(&self, url: &str, event_types: &[String]) -> Result<WebhookCreate, ApiError> {
         let target = WebhookTarget::parse(url, &self.control.webhooks_config())
             .map_err(|error| ApiError::bad_request("url", error.to_string()))?;
         if let Some(unknown) = event_types.iter().find(|chosen| !TYPES.contains(&chosen.as_str())) {
@@ -35,9 +29,6 @@ impl Services {
             TYPES.iter().map(ToString::to_string).filter(|it| event_types.contains(it)).collect();
         let secret = self.generate_webhook_secret()?;
         let create = WebhookCreate { url: target.url.into(), event_types, secret, sealed_url: None };
-        if !Feature::SealedWebhookUrls.is_on(view)? {
-            return Ok(create);
-        }
         let document = self.seal_document(&create.url)?;
         Ok(create.with_sealed_url(document))
     }

@@ -21,7 +21,7 @@ pub struct ProviderServer {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub public: bool,
     /// The other addresses on which it answers, `[]` for none; default: as before. An address without a port gets the
-    /// server's. They need feature level 8. A reply has them in the provider instead.
+    /// server's. A reply has them in the provider instead.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub extra_addresses: Option<Vec<String>>,
 }

@@ -180,7 +180,6 @@ billing-missing-address = Die Anschrift des Registrars fehlt.
 billing-missing-vat-id = Die USt-IdNr. des Registrars fehlt oder ist ungültig.
 billing-missing-seller-vat-id = Ihre USt-IdNr. fehlt oder ist ungültig.
 billing-missing-tax-rate = Für diesen Monat gilt kein Steuersatz.
-billing-missing-upgrade = Für Rechnungen ohne Steuer muss das Upgrade des Clusters abgeschlossen sein.
 billing-missing-defect = Das Konto widerspricht seinen Buchungen. Lassen Sie den Betrieb die Daten prüfen.
 billing-missing-exchange-rate = Geben Sie den Wechselkurs ein.
 billing-missing-seller = Ergänzen Sie Ihre Rechnungsangaben, bevor Sie einen Monat abschließen.

@@ -180,7 +180,6 @@ billing-missing-address = The registrar’s address is missing.
 billing-missing-vat-id = The registrar’s VAT number is missing or invalid.
 billing-missing-seller-vat-id = Your VAT number is missing or invalid.
 billing-missing-tax-rate = No VAT rate covers this month.
-billing-missing-upgrade = Invoices without VAT need the cluster upgrade to be finished.
 billing-missing-defect = The account contradicts its entries. Ask the operator to check the data.
 billing-missing-exchange-rate = Enter the exchange rate.
 billing-missing-seller = Add your invoice details before you close a month.

@@ -180,7 +180,6 @@ billing-missing-address = L’adresse du bureau d’enregistrement manque.
 billing-missing-vat-id = Le numéro de TVA du bureau d’enregistrement manque ou n’est pas valide.
 billing-missing-seller-vat-id = Votre numéro de TVA manque ou n’est pas valide.
 billing-missing-tax-rate = Aucun taux de TVA ne couvre ce mois.
-billing-missing-upgrade = Les factures sans TVA exigent que la mise à niveau du cluster soit terminée.
 billing-missing-defect = Le compte contredit ses écritures. Demandez à l’exploitant de vérifier les données.
 billing-missing-exchange-rate = Saisissez le taux de change.
 billing-missing-seller = Complétez vos informations de facturation avant de clôturer un mois.

@@ -180,7 +180,6 @@ billing-missing-address = Het adres van de registrar ontbreekt.
 billing-missing-vat-id = Het btw-nummer van de registrar ontbreekt of is ongeldig.
 billing-missing-seller-vat-id = Uw btw-nummer ontbreekt of is ongeldig.
 billing-missing-tax-rate = Voor deze maand geldt geen btw-tarief.
-billing-missing-upgrade = Voor facturen zonder btw moet de upgrade van het cluster zijn voltooid.
 billing-missing-defect = De rekening spreekt haar boekingen tegen. Vraag de beheerder de gegevens te controleren.
 billing-missing-exchange-rate = Vul de wisselkoers in.
 billing-missing-seller = Vul uw factuurgegevens aan voordat u een maand afsluit.

@@ -208,7 +208,7 @@ fn preview_page(
     }
     page.blocks.extend(effect_cards::step_cards(ctx, before.iter().zip(&step_previews))?);
 
-    let number = new_bulk_number(view, ctx.panel.services.svtrids.next())?;
+    let number = Some(new_bulk_number(view, ctx.panel.services.svtrids.next()));
     // An update is the difference between what is stored and what was typed. The other commands stay right.
     let has_updates = batch.commands.iter().any(|(_, command)| command.kind() == CommandKind::DomainUpdate);
     let request = if has_updates { ctx.original_request.clone() } else { None };

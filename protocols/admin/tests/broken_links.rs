@@ -13,8 +13,8 @@ use std::collections::BTreeMap;
 use storage::Read;
 
 /// A registry with the domain `hoster.test`, whose row is changed without a command.
-async fn with_domain(level: u8, change: impl FnOnce(&mut Domain)) -> Node {
-    let node = Node::at_level(level).await;
+async fn with_domain(change: impl FnOnce(&mut Domain)) -> Node {
+    let node = Node::start().await;
     node.request::<CreateTld>(json!({"name": "test", "model": "minimum", "roid_suffix": "TEST"})).await;
     node.create_registrars(&["alpha"]).await;
     node.register("hoster.test").await;
@@ -31,8 +31,8 @@ async fn with_domain(level: u8, change: impl FnOnce(&mut Domain)) -> Node {
 }
 
 #[tokio::test]
-async fn the_accepting_node_refuses_a_host_below_a_pending_create_while_the_rule_does_not() {
-    let node = with_domain(4, |domain| {
+async fn an_import_refuses_a_host_below_a_pending_create() {
+    let node = with_domain(|domain| {
         let svtrid = SvTrid { node: 9, boot: 9, seq: 1 };
         let pending = PendingCreate { until: domain.expiry, years: 1, quote: None, cltrid: None, svtrid };
         domain.stage = DomainStage::PendingCreate(Box::new(pending));
@@ -64,7 +64,7 @@ async fn the_accepting_node_refuses_a_host_below_a_pending_create_while_the_rule
 
 #[tokio::test]
 async fn an_export_has_a_domain_without_its_broken_links_and_reports_them() {
-    let node = with_domain(4, |domain| {
+    let node = with_domain(|domain| {
         domain.hosts.push(HostId(900));
         domain.registrant = Some(ContactId(901));
     })

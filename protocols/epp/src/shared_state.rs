@@ -90,11 +90,11 @@ impl EppService {
             .expose()
     }
 
-    /// Hashes an authInfo for storage in a cluster at this feature level.
+    /// Hashes an authInfo for storage.
     ///
     /// # Errors
     /// This node has no keys.
-    pub fn hash_authinfo(&self, level: u8, secret: &str) -> Result<NewAuthInfo, SealError> {
-        NewAuthInfo::new(&self.keys, level, self.random_bytes(), secret)
+    pub fn hash_authinfo(&self, secret: &str) -> Result<NewAuthInfo, SealError> {
+        NewAuthInfo::new(&self.keys, self.random_bytes(), secret)
     }
 }

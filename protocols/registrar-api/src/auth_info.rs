@@ -7,7 +7,6 @@ use epp::{
 };
 use registry::{
     ObjectKind, Refusal, contact, domain,
-    engine::feature_level,
     types::authinfo::{self, AuthProof, MinStrength, NewAuthInfo},
     view::state_time,
 };
@@ -18,8 +17,8 @@ pub(crate) const AUTH_INFO_ROID: &str = "Auth-Info-Roid";
 
 impl Call {
     /// An empty value stands for none.
-    pub fn hash_auth_info(&self, view: &View, secret: &str) -> Result<NewAuthInfo, Problem> {
-        Ok(self.epp().hash_authinfo(feature_level::current(view)?, &replace(secret))?)
+    pub fn hash_auth_info(&self, secret: &str) -> Result<NewAuthInfo, Problem> {
+        Ok(self.epp().hash_authinfo(&replace(secret))?)
     }
 
     /// Compares a value with the authInfo of the object in the path, or of the domain's contact with this ROID.

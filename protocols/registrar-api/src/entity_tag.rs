@@ -6,11 +6,10 @@
 
 use crate::problem::Problem;
 use data_encoding::HEXLOWER;
-use registry::{Feature, engine::journal::JournalKey};
+use registry::engine::journal::JournalKey;
 use ring::digest::{SHA256, digest};
 use serde::Serialize;
 use std::fmt;
-use storage::View;
 
 pub(crate) const IF_MATCH: &str = "If-Match";
 pub(crate) const IF_NONE_MATCH: &str = "If-None-Match";
@@ -29,12 +28,8 @@ impl EntityTag {
         EntityTag { state: format!("{}.{}", row.0, row.1), has_hash: false, has_personal_data: false }
     }
 
-    pub fn new(view: &View, row: JournalKey, body: &impl Serialize) -> Result<EntityTag, Problem> {
+    pub fn new(row: JournalKey, body: &impl Serialize) -> Result<EntityTag, Problem> {
         let revision = EntityTag::of_revision(row);
-        // Until then, nodes of the previous release must accept the tags of this one.
-        if !Feature::EntityTagsCoverBodies.is_on(view)? {
-            return Ok(revision);
-        }
         let json = serde_json::to_vec(body).map_err(|error| Problem::internal(&error))?;
         let hash = HEXLOWER.encode(&digest(&SHA256, &json).as_ref()[..HASH_BYTES]);
         let state = format!("{}-{hash}", revision.state);

@@ -7,7 +7,6 @@ use registry::{ObjectKind, RegistrarId, auth::Permission, engine::journal::Journ
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use std::sync::Arc;
-use storage::View;
 
 pub(crate) const JSON: &str = "application/json";
 
@@ -199,8 +198,8 @@ impl<O> Success<O> {
 
 impl<O: Serialize> Success<O> {
     /// A domain, a host or a contact. What only this response has, such as a charge, is added to the body afterwards.
-    pub fn object(view: &View, body: O, row: JournalKey, sponsor: RegistrarId) -> Answer<O> {
-        let tag = EntityTag::new(view, row, &body)?;
+    pub fn object(body: O, row: JournalKey, sponsor: RegistrarId) -> Answer<O> {
+        let tag = EntityTag::new(row, &body)?;
         Ok(Success { body, location: None, tag: Some(tag), sponsor: Some(sponsor) })
     }
 

@@ -6,7 +6,7 @@ use super::{
     journal_search::first_at,
 };
 use crate::{
-    Actor, CommandKind, Feature, ObjectKind, RegistrarId, SvTrid, Timestamp,
+    Actor, CommandKind, ObjectKind, RegistrarId, SvTrid, Timestamp,
     domain::{DomainPrevious, DomainStage},
     engine::{
         event::Event,
@@ -190,11 +190,11 @@ fn previous_key(key: JournalKey) -> Option<JournalKey> {
 }
 
 /// A number for a bulk action whose commands are submitted one by one, after the state in `db`. `svtrid` is that of one
-/// of them. `None`: the feature level has no such numbers yet.
-pub fn new_bulk_number(db: &impl Read, svtrid: SvTrid) -> Result<Option<u64>, StorageError> {
+/// of them.
+pub fn new_bulk_number(db: &impl Read, svtrid: SvTrid) -> u64 {
     // It tells actions apart that were reviewed on the same state.
     let suffix = svtrid.boot.wrapping_add(svtrid.seq) % BULK_NUMBERS_PER_INDEX;
-    Ok(Feature::BulkActionNumbers.is_on(db)?.then(|| db.header().index * BULK_NUMBERS_PER_INDEX + suffix))
+    db.header().index * BULK_NUMBERS_PER_INDEX + suffix
 }
 
 fn actor_name(by: &Actor) -> Option<&str> {

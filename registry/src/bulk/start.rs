@@ -2,7 +2,7 @@
 
 use super::{BulkJob, BulkKind};
 use crate::{
-    DomainName, Feature, Refusal, RegistrarId, Reply, RuleError,
+    DomainName, Refusal, RegistrarId, Reply, RuleError,
     audit::selection::ChangeSelection,
     engine::{
         rule::{Rule, RuleContext},
@@ -10,7 +10,6 @@ use crate::{
     },
 };
 use serde::{Deserialize, Serialize};
-use storage::{Read, StorageError};
 
 /// How many jobs of staff, and of each registrar, can run at a time.
 pub const RUNNING_MAX: u8 = 5;
@@ -23,14 +22,14 @@ pub struct BulkStart {
     pub waives_fees: bool,
     /// It is also the report of each restore.
     pub reason: String,
-    /// Whether an undo is planned as of [`crate::Feature::ConvergingUndo`]. That can do more, so an order from before keeps
-    /// the planning that was reviewed.
+    /// Whether an undo passes earlier undos and changes that cancel out. That can do more, so an order from before level 6
+    /// keeps the planning that was reviewed.
     #[serde(with = "storage::Since::<6>")]
     pub is_converging: bool,
     /// The domains, hosts and contacts that an undo leaves as they are.
     #[serde(with = "storage::Since::<6>")]
     pub excluded_names: Vec<String>,
-    /// Like `is_converging`, for [`crate::Feature::RepeatedUndo`].
+    /// Like `is_converging`, for taking changes back again that came back because their undo was undone.
     #[serde(with = "storage::Since::<7>")]
     pub repeats_undone: bool,
 }
@@ -98,17 +97,18 @@ impl BulkWork {
 }
 
 impl BulkStart {
-    /// An order at the usual prices, planned in the newest way that the cluster's feature level has.
-    pub fn new(db: &impl Read, work: BulkWork, reviewed: u64) -> Result<BulkStart, StorageError> {
-        Ok(BulkStart {
-            is_converging: work.kind() == BulkKind::Undo && Feature::ConvergingUndo.is_on(db)?,
-            repeats_undone: work.kind() == BulkKind::Undo && Feature::RepeatedUndo.is_on(db)?,
+    /// An order at the usual prices, planned in the newest way.
+    pub fn new(work: BulkWork, reviewed: u64) -> BulkStart {
+        let is_undo = work.kind() == BulkKind::Undo;
+        BulkStart {
+            is_converging: is_undo,
+            repeats_undone: is_undo,
             work,
             reviewed,
             waives_fees: false,
             reason: String::new(),
             excluded_names: Vec::new(),
-        })
+        }
     }
 
     /// Checks that a registrar orders only work on its own domains or on one of its bulk actions, at the usual prices.

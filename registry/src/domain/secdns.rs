@@ -82,14 +82,16 @@ impl Domain {
                 rem.ds
                     .iter()
                     .try_for_each(|ds| remove(&mut self.ds, ds, || absent(CommandField::Ds, &tag(ds))))?;
-                Ok(add_to(&mut self.ds, &add.ds, CommandField::Ds, |ds| (ds.key_tag, ds.validate(level)))?)
+                Ok(add_to(&mut self.ds, &add.ds, CommandField::Ds, |ds| (ds.key_tag, ds.validate_at(level)))?)
             }
             DnssecInterface::Key => {
                 let known = |key: &DnsKey| key.tag().to_string();
                 rem.keys.iter().try_for_each(|key| {
                     remove(&mut self.keys, key, || absent(CommandField::Key, &known(key)))
                 })?;
-                add_to(&mut self.keys, &add.keys, CommandField::Key, |key| (key.tag(), key.validate(level)))?;
+                add_to(&mut self.keys, &add.keys, CommandField::Key, |key| {
+                    (key.tag(), key.validate_at(level))
+                })?;
                 self.ds = self.keys.iter().map(|key| key.ds(owner)).collect();
                 Ok(())
             }

@@ -1,7 +1,7 @@
 //! The interface between the protocol servers and the state, and an implementation without consensus.
 
 use crate::{
-    Actor, Command, Feature, Outcome, RegistrarId, Request, StampedRequest, SvTrid, Timestamp,
+    Actor, Command, Outcome, RegistrarId, Request, StampedRequest, SvTrid, Timestamp,
     auth::RequestCredential,
     engine::{apply, apply::CommittedEntry, tables, trace_spans::TraceSpan},
     registrar::LoadCounts,
@@ -93,16 +93,6 @@ pub struct WriteClient<'a> {
     pub credential: Option<RequestCredential>,
     /// Polled only while the write waits for its budget. HTTP servers need none: they drop the request's future.
     pub hang_up: Option<HangUp<'a>>,
-}
-
-impl WriteClient<'_> {
-    /// The credential for [`Request::credential`], if the cluster's feature level lets it enter the log.
-    pub fn credential_for_log(&self, db: &impl Read) -> Result<Option<RequestCredential>, StorageError> {
-        if self.credential.is_some() && Feature::WritesCarryCredentials.is_on(db)? {
-            return Ok(self.credential.clone());
-        }
-        Ok(None)
-    }
 }
 
 /// What a protocol server needs from the state.
@@ -340,7 +330,7 @@ impl Backend for Standalone {
         svtrid: SvTrid,
         client: WriteClient<'_>,
     ) -> Result<Outcome, Unavailable> {
-        let credential = client.credential_for_log(&self.store.view())?;
+        let credential = client.credential;
         let now = self.now();
         let request = Request { svtrid, issued: now, by, command, credential };
         Ok(self.run_entry(StampedRequest { at: now, request: request.into() })?)

@@ -5,8 +5,8 @@
 //! state, and replays the first result, builds the command again, or reports the failed precondition.
 
 use crate::{
-    Command, DomainName, Feature, HostId, ObjectId, ObjectKind, RecordVersion, Refusal, Reply, RuleError,
-    contact, domain,
+    Command, DomainName, HostId, ObjectId, ObjectKind, RecordVersion, Refusal, Reply, RuleError, contact,
+    domain,
     engine::{
         defect,
         idempotency_key::IdempotencyKey,
@@ -72,9 +72,7 @@ impl Revision {
         object: &str,
         row: JournalKey,
     ) -> Result<Revision, StorageError> {
-        let is_covered = Feature::EntityTagsCoverBodies.is_on(db)?;
-        let related = is_covered.then(|| related_rows(db, kind, object)).transpose()?;
-        Ok(Revision { kind, row, related })
+        Ok(Revision { kind, row, related: Some(related_rows(db, kind, object)?) })
     }
 
     fn is_current(&self, ctx: &RuleContext<'_>, object: &str) -> Result<bool, RuleError> {

@@ -33,12 +33,11 @@ pub struct ImportedHost {
 }
 
 impl ImportedHost {
-    /// Refuses a host that would become subordinate to a pending create, as a `host:create` is refused. The rule checks
-    /// this from [`Feature::PurgeUnlinksHosts`] on. Before that, the node that accepts the import must.
+    /// Refuses a host that would become subordinate to a pending create, as a `host:create` is refused.
     ///
     /// # Errors
     /// [`Refusal::StatusProhibits`].
-    pub fn ensure_not_below_pending_create(&self, db: &impl Read) -> Result<(), RuleError> {
+    fn ensure_not_below_pending_create(&self, db: &impl Read) -> Result<(), RuleError> {
         let Ok(name) = CommandField::Object.parse_name(&self.name) else { return Ok(()) };
         let Some(above) = tld::locate(db, &name)?.superordinate_domain().cloned() else { return Ok(()) };
         let is_pending = domain::by_name(db, &above)?.is_some_and(|found| found.stage.is_pending_create());

@@ -5,7 +5,7 @@
 
 use super::figures::{self, Figure, FiguresCount, FiguresCursor};
 use crate::{
-    CommandKind, DomainName, Feature, ObjectKind, Outcome, RegistrarId, Reply, TaskName, TldId,
+    CommandKind, DomainName, ObjectKind, Outcome, RegistrarId, Reply, TaskName, TldId,
     domain::{self, DomainPrevious, DomainStage, TransferInfo, TransferStatus},
     engine::{
         event::{BillableService, Event, EventKey, Payment},
@@ -121,12 +121,8 @@ impl<'v> JournalCounter<'v> {
         self.add(name, at, was.sponsor, Figure::DeletedAfterGrace, 1);
 
         let Some(expiry) = was.expiry.filter(|expiry| at < *expiry) else { return Ok(()) };
-        if Feature::EarlyDeletionsCounted.is_on(self.view)? {
-            self.add(name, at, was.sponsor, Figure::DeletedBeforeExpiry, 1);
-        }
-        if Feature::EarlyDeletionsLost.is_on(self.view)? {
-            self.add(name, expiry, was.sponsor, Figure::GoneAtExpiry, 1);
-        }
+        self.add(name, at, was.sponsor, Figure::DeletedBeforeExpiry, 1);
+        self.add(name, expiry, was.sponsor, Figure::GoneAtExpiry, 1);
         Ok(())
     }
 

@@ -9,7 +9,7 @@ use data_encoding::{HEXUPPER, HEXUPPER_PERMISSIVE};
 use ring::digest::{SHA256, digest};
 use serde::{Deserialize, Serialize};
 use std::{fmt, ops::RangeInclusive, str::FromStr};
-use storage::codec::FIRST;
+use storage::codec::{FIRST, NEWEST};
 
 /// One DS record.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -105,7 +105,7 @@ fn key_len_range(algorithm: u8, level: u8) -> Option<RangeInclusive<usize>> {
 
 impl DnsKey {
     /// Returns the first error at a feature level, in this order: flags, protocol, algorithm, length.
-    pub fn validate(&self, level: u8) -> Result<(), DsError> {
+    pub(crate) fn validate_at(&self, level: u8) -> Result<(), DsError> {
         let DnsKey { flags, protocol, algorithm, .. } = *self;
         // a key that signs keys, and is not revoked
         if flags != 257 {
@@ -150,8 +150,13 @@ impl DnsKey {
 }
 
 impl Ds {
-    /// Returns the first error at a feature level, in this order: algorithm, digest type, digest length.
-    pub fn validate(&self, level: u8) -> Result<(), DsError> {
+    /// Returns the first error, in this order: algorithm, digest type, digest length.
+    pub fn validate(&self) -> Result<(), DsError> {
+        self.validate_at(NEWEST)
+    }
+
+    /// Like [`Ds::validate`], at a feature level.
+    pub(crate) fn validate_at(&self, level: u8) -> Result<(), DsError> {
         if key_len_range(self.algorithm, level).is_none() {
             return Err(DsError::Algorithm { number: self.algorithm });
         }
@@ -173,7 +178,7 @@ impl Ds {
         // Later algorithms were never used with these digest types.
         let is_known =
             key_len_range(self.algorithm, FIRST).is_some() || matches!(self.algorithm, 3 | 5 | 6 | 7 | 12);
-        self.validate(FIRST).is_err() && is_known && bytes == Some(self.digest.len())
+        self.validate_at(FIRST).is_err() && is_known && bytes == Some(self.digest.len())
     }
 
     /// The digest as upper-case hex.
@@ -233,15 +238,15 @@ mod tests {
             .into_iter()
             .chain(0xccd91c9a41a11430010117d52c59240e_u128.to_be_bytes());
         let key = DnsKey { flags: 257, protocol: 3, algorithm: 15, key: bytes.collect() };
-        assert_eq!(key.validate(FIRST), Ok(()));
+        assert_eq!(key.validate_at(FIRST), Ok(()));
         let ds = key.ds(&DomainName::parse("example.com").unwrap());
         assert_eq!((ds.key_tag, ds.algorithm, ds.digest_type), (3613, 15, 2));
         assert_eq!(ds.digest_hex(), "3AA5AB37EFCE57F737FC1627013FEE07BDF241BD10F3B1964AB55C78E79A304B");
-        assert_eq!(ds.validate(FIRST), Ok(()));
+        assert_eq!(ds.validate_at(FIRST), Ok(()));
     }
 
     fn ds(algorithm: u8, digest_type: u8, bytes: usize) -> Result<(), DsError> {
-        Ds { key_tag: 1, algorithm, digest_type, digest: vec![0xAB; bytes].into() }.validate(FIRST)
+        Ds { key_tag: 1, algorithm, digest_type, digest: vec![0xAB; bytes].into() }.validate_at(FIRST)
     }
 
     #[test]

@@ -187,7 +187,7 @@ impl OwnRecord {
         }
 
         let record = OwnRecord { owner, ttl_s, rtype, data };
-        record.ds().map_or(Ok(()), |ds| ds.validate(level)).map_err(RecordError::Ds)?;
+        record.ds().map_or(Ok(()), |ds| ds.validate_at(level)).map_err(RecordError::Ds)?;
         Ok(record)
     }
 

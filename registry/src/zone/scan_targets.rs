@@ -3,13 +3,12 @@
 use super::{
     CdsRetry, CheckedDomain, DnssecAlert,
     dnssec::cds,
-    findings::{Finding, FindingKind, findings},
+    findings::{Finding, findings},
     records_of_name,
 };
 use crate::{
-    Feature, Timestamp,
+    Timestamp,
     engine::{
-        feature_level,
         journal::JournalKey,
         tables::{CDS_RETRY, DOMAIN, TLD},
     },
@@ -36,8 +35,6 @@ pub struct ScanTarget {
     pub findings: Vec<Finding>,
     alert: Option<DnssecAlert>,
     retry: Option<CdsRetry>,
-    /// The cluster's feature level.
-    level: u8,
 }
 
 impl ScanTarget {
@@ -47,20 +44,17 @@ impl ScanTarget {
         !self.ds.is_empty() && self.retry.as_ref().is_some_and(|retry| retry.are_dead(findings, at))
     }
 
-    /// Whether the cluster's feature level has this kind of finding.
-    pub fn can_report(&self, kind: FindingKind) -> bool {
-        kind.level() <= self.level
-    }
-
     /// The result of a check as an entry of a report. `None`: it would change nothing.
     pub fn report(&self, findings: &[Finding], at: Timestamp) -> Option<CheckedDomain> {
-        let findings: Vec<Finding> =
-            findings.iter().filter(|finding| self.can_report(finding.kind)).cloned().collect();
-        let is_followed_up = Feature::DsAutomationPractice.is_on_at(self.level) && self.cds != CdsPolicy::Off;
-        let retry = CdsRetry::after(self.retry.as_ref(), &findings, at).filter(|_| is_followed_up);
-        let alert = DnssecAlert::after(self.alert, &findings, at).filter(|_| is_followed_up);
+        let is_followed_up = self.cds != CdsPolicy::Off;
+        let retry = CdsRetry::after(self.retry.as_ref(), findings, at).filter(|_| is_followed_up);
+        let alert = DnssecAlert::after(self.alert, findings, at).filter(|_| is_followed_up);
         let is_changed = findings != self.findings || retry != self.retry || alert != self.alert;
-        is_changed.then(|| CheckedDomain { name: self.name.clone(), row: self.row, findings })
+        is_changed.then(|| CheckedDomain {
+            name: self.name.clone(),
+            row: self.row,
+            findings: findings.to_vec(),
+        })
     }
 }
 
@@ -97,7 +91,6 @@ pub fn scan_target(db: &impl Read, name: &DomainName) -> Result<Option<ScanTarge
         alert: last.as_ref().and_then(|row| row.alert),
         findings: last.map(|row| row.findings).unwrap_or_default(),
         retry: db.get(&CDS_RETRY, name)?,
-        level: feature_level::current(db)?,
     }))
 }
 

@@ -17,7 +17,7 @@ pub fn removals_left(db: &impl Read, name: &DomainName, at: Timestamp) -> Result
     let percent = tld.policy.dns_shrink_max.0;
     let (since, peak) = publish::checks::peak(&zone, at);
     let mut spent = peak - zone.delegations;
-    if Feature::RemovalsWithheldBySource.is_on(db)? && since == zone.peak.0 {
+    if since == zone.peak.0 {
         spent = spent.min(zone.guard.published_by(RemovalSource::Staff));
     }
     let left = publish::checks::removals_allowed(peak, percent).saturating_sub(spent);

@@ -357,7 +357,7 @@ fn an_ascii_create_writes_no_row_for_variants() {
 
 #[test]
 fn a_new_registrant_clears_the_authinfo_of_the_domain_and_its_variants() {
-    assert_eq!([3, 4].map(|level| tld::Policy::for_new_tld(level).authinfo_reset), [false, true]);
+    assert!(tld::Policy::for_new_tld().authinfo_reset);
     for (authinfo_reset, registrant, authinfo, expected) in [
         (true, "reg-2", None, [false, false]),
         (true, "reg-2", Some(strong()), [true, false]),

@@ -124,22 +124,6 @@ fn long_work_waits_for_its_registrars_thread_and_delays_nobody_else() {
 }
 
 #[test]
-fn before_the_upgrade_an_etag_is_the_revision_and_proves_no_body() {
-    let fixture = Fixture::at_level(4);
-    let server = Server::start(&fixture);
-    let created = server.send("alpha", "POST /domains", &json!({ "name": "a.example" }));
-    let tag = &created.headers["etag"];
-    assert_eq!(*tag, format!("\"{}.0\"", fixture.backend.store().applied()));
-
-    let send = |line: &str, header: &str, body: &str| {
-        server.runtime.block_on(server.request("alpha", line, &[format!("{header}: {tag}")], body)).status
-    };
-    assert_eq!(send("GET /domains/a.example", "If-None-Match", ""), 200);
-    let hold = || send("PATCH /domains/a.example", "If-Match", r#"{"statuses": ["clientHold"]}"#);
-    assert_eq!([hold(), hold()], [200, 412]);
-}
-
-#[test]
 fn a_request_is_counted_although_its_client_hangs_up() {
     let fixture = Fixture::new();
     let server = Server::start(&fixture);

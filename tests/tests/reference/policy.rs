@@ -6,7 +6,7 @@ use registry::tld::{KEYS, Policy};
 #[test]
 fn policy_reference_is_current() {
     let page = Page::read("policy.md");
-    let rows = KEYS.iter().zip(Policy::for_new_tld(u8::MAX).pairs()).map(|(key, (_, default))| {
+    let rows = KEYS.iter().zip(Policy::for_new_tld().pairs()).map(|(key, (_, default))| {
         let form = key.form.trim_start_matches("be ").trim_start_matches("have ");
         [code(key.name), form.to_owned(), code(default), page.explanation(key.name).to_owned()]
     });

@@ -8,7 +8,7 @@ use crate::{
 };
 use config::ClusterFile;
 use job::{JobProgress, JobSpec};
-use registry::{Actor, Outcome, Refusal, repository};
+use registry::{Actor, Command, Outcome, Refusal, repository};
 use std::{
     sync::Arc,
     time::{Duration, UNIX_EPOCH},
@@ -117,15 +117,9 @@ impl Jobs {
         let keys = self.key_ring.keys().for_repository(repository);
         let payment = transaction.to_card_payment(keys, random())?;
 
-        let commands = payment.into_commands(&self.cluster.store().view())?;
-        let mut refused = None;
-        for command in commands {
-            match self.submit(command, Actor::System).await? {
-                Outcome::Done(_) | Outcome::Refused(Refusal::Exists { .. }) => return Ok(()),
-                outcome @ Outcome::Refused(_) => refused = Some(outcome),
-                other => return Err(other.into()),
-            }
+        match self.submit(Command::CardPayment(Box::new(payment)), Actor::System).await? {
+            Outcome::Done(_) | Outcome::Refused(Refusal::Exists { .. }) => Ok(()),
+            other => Err(other.into()),
         }
-        refused.map_or(Ok(()), |outcome| Err(outcome.into()))
     }
 }

@@ -283,10 +283,10 @@ pub(super) fn missing_mail(context: &Context, policy: &Policy) -> Option<String>
     ))
 }
 
-/// Recommends `authinfo_reset` to a TLD with registrants. `defaults` are those of a new TLD at this feature level.
-pub(crate) fn lasting_authinfo(policy: &Policy, defaults: &Policy) -> Option<String> {
+/// Recommends `authinfo_reset` to a TLD with registrants.
+pub(crate) fn lasting_authinfo(policy: &Policy) -> Option<String> {
     let warning = "A former registrant's authInfo can still transfer the domain. Set authinfo_reset = true to clear \
                    it when the registrant changes.";
     let has_registrants = policy.data != tld::DataModel::Minimum;
-    (has_registrants && defaults.authinfo_reset && !policy.authinfo_reset).then(|| warning.into())
+    (has_registrants && !policy.authinfo_reset).then(|| warning.into())
 }

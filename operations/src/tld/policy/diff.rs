@@ -50,7 +50,7 @@ pub(crate) fn with_affected_domains(
     new: &Policy,
     at: Timestamp,
 ) -> Result<Vec<PolicyChange>, ApiError> {
-    let default = Policy::for_new_tld(registry::engine::feature_level::current(view)?);
+    let default = Policy::for_new_tld();
     let old = before.unwrap_or(&default);
     let mut changed = changed_keys(old, new);
 

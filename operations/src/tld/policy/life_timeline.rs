@@ -2,7 +2,7 @@
 
 use crate::Open;
 use registry::{
-    Feature, Timestamp,
+    Timestamp,
     billing::{Price, PriceRow},
     tld::{DataModel, LifeStage, LifeStart, LifeStep, Policy, TransferContacts, TransferCost},
 };
@@ -64,7 +64,7 @@ fn rules(policy: &Policy, stage: LifeStage) -> String {
 }
 
 /// Warns of keys that cancel each other, or give years away.
-pub(super) fn warnings(old: Option<&Policy>, new: &Policy, level: u8) -> Vec<String> {
+pub(super) fn warnings(old: Option<&Policy>, new: &Policy) -> Vec<String> {
     let is_free = |price: &Option<Price>| match price {
         Some(Price::Year(units)) => *units == 0,
         Some(Price::Periods(periods)) => periods.iter().any(|(_, units)| *units == 0),
@@ -72,12 +72,10 @@ pub(super) fn warnings(old: Option<&Policy>, new: &Policy, level: u8) -> Vec<Str
     };
     let prices_transfer = |row: &PriceRow| row.transfer.is_some() && !is_free(&row.transfer);
     let gives_years = |row: &PriceRow| is_free(&row.transfer) && !is_free(&row.renew);
-    let has_keys = Feature::CctldRules.is_on_at(level);
 
     let all = [
         (
-            has_keys
-                && new.transfer_cost(new.transfer_years) == TransferCost::Free
+            new.transfer_cost(new.transfer_years) == TransferCost::Free
                 && new.price.iter().any(prices_transfer),
             "A transfer that adds no year is free, whatever its price. Set transfer_flat_fee = true to charge it.",
         ),
@@ -105,10 +103,7 @@ pub(super) fn warnings(old: Option<&Policy>, new: &Policy, level: u8) -> Vec<Str
              Set registrant_authinfo = true.",
         ),
         (
-            has_keys
-                && new.pending_create_days > 0
-                && new.data != DataModel::Minimum
-                && !new.approval_covers_registrant,
+            new.pending_create_days > 0 && new.data != DataModel::Minimum && !new.approval_covers_registrant,
             "A registrar can change the registrant after staff have approved a domain. Set approval_covers_registrant = \
              true to prevent that.",
         ),

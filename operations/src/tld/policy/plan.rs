@@ -21,7 +21,7 @@ use crate::{
 use data_encoding::HEXLOWER;
 use registry::{
     Actor, Command, DomainName, Outcome, Refusal, Timestamp,
-    engine::{apply, feature_level, journal::JournalKey},
+    engine::{apply, journal::JournalKey},
     idn::{self, IdnTableAdd, TableSet},
     tld::{self, DataModel, ListEntry, ListUpload, NewPolicy, Policy, PolicyApply, Tld, TldCreate},
 };
@@ -225,7 +225,7 @@ fn compare(
     };
 
     let old = tld::by_name(view, &name)?;
-    let defaults = Policy::for_new_tld(feature_level::current(view)?);
+    let defaults = Policy::for_new_tld();
     let present = old.as_ref().map_or(&defaults, |old| &old.policy);
     file.fill_in(present);
     let skipped = super::sandbox_import::adapt(view, &mut file, present)?;
@@ -239,7 +239,6 @@ fn compare(
     diagnostics.extend(lists.unpriced(file, &listed));
     let notices = std::mem::take(&mut lists.notices);
     drop(lists);
-    diagnostics.extend(stage_long_lists::needs_level(file, &entries, feature_level::current(view)?));
 
     let before = old.as_ref().map(|old| &old.policy);
     let at = Timestamp(view.header().state_time);
@@ -294,10 +293,7 @@ fn compare(
         index: view.header().index,
         at: DateTime(at),
         changes,
-        thoughts: warnings
-            .into_iter()
-            .chain(change_warnings::lasting_authinfo(&file.policy, &defaults))
-            .collect(),
+        thoughts: warnings.into_iter().chain(change_warnings::lasting_authinfo(&file.policy)).collect(),
         told: notified,
         contacts,
         idn_tables,
@@ -368,8 +364,7 @@ pub(crate) fn describe(
         let (_, early) = change_warnings::price_notices(view, &old.policy, policy)?;
         description.short_notice = early;
     }
-    let defaults = Policy::for_new_tld(feature_level::current(view)?);
-    description.warnings.extend(change_warnings::lasting_authinfo(policy, &defaults));
+    description.warnings.extend(change_warnings::lasting_authinfo(policy));
     description.warnings.extend(change_warnings::missing_mail(context, policy));
     Ok(description)
 }
@@ -410,7 +405,7 @@ fn describe_policy(
         change_warnings::open_periods(new, at),
         change_warnings::unknown_phases(new, at),
         launch_timeline::warnings(old, new, at),
-        life_timeline::warnings(old, new, feature_level::current(view)?),
+        life_timeline::warnings(old, new),
         change_warnings::publication(view, &zone, old, new)?,
         change_warnings::registered_own_names(view, &zone, old, new)?,
         Vec::from_iter(change_warnings::binding_prices(old, new)),

@@ -1,9 +1,9 @@
 //! Long lists: their limits, and staging their changes in batches, so that no log entry is large.
 
 use super::label_lists::LabelChanges;
-use crate::{ApiError, Context, FileDiagnostic, PolicyFile, Query, api_error::superseded};
+use crate::{ApiError, Context, FileDiagnostic, Query, api_error::superseded};
 use registry::{
-    Command, DomainName, Feature, Timestamp,
+    Command, DomainName, Timestamp,
     tld::{self, LIST_ENTRIES_MAX, ListEntry, ListStage, ListState, ListUpload, PART_LABELS_MAX},
 };
 use ring::digest::{Context as Hash, SHA256};
@@ -108,22 +108,6 @@ fn size((label, listed): &(String, ListEntry)) -> usize {
 /// Whether the entries are too many or too large for one command.
 pub(crate) fn needs_staging(labels: &LabelChanges) -> bool {
     labels.len() > LIST_ENTRIES_MAX || labels.iter().map(size).sum::<usize>() > INLINE_BYTES_MAX
-}
-
-/// The error if the cluster's feature level allows no long change yet.
-pub(crate) fn needs_level(file: &PolicyFile, labels: &LabelChanges, level: u8) -> Option<FileDiagnostic> {
-    if Feature::StagedLists.is_on_at(level) || !needs_staging(labels) {
-        return None;
-    }
-    let names = Vec::from_iter([&file.premium, &file.reserved].into_iter().flatten().map(String::as_str));
-    let message = format!(
-        "{}: {} names change. At feature level {level}, a plan can change {LIST_ENTRIES_MAX} names and {} MiB; `namingo-admin \
-         cluster upgrade` raises the level and lifts this limit",
-        names.join(", "),
-        labels.len(),
-        INLINE_BYTES_MAX >> 20
-    );
-    Some(FileDiagnostic::at(file.line(if file.premium.is_some() { "premium" } else { "reserved" }), message))
 }
 
 /// The entries that make the next batch.

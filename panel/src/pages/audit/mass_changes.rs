@@ -124,10 +124,9 @@ fn groups(ctx: &RequestContext, alarm: &AlarmView) -> Result<Vec<ChangeGroup>, P
     let registrar = registrar::by_handle(&ctx.view, &alarm.registrar)?.map(|(id, _)| id);
     let selection = ChangeSelection { registrar, since: Some(alarm.since.0), ..ChangeSelection::default() };
     let order = BulkStart::new(
-        &ctx.view,
         BulkWork::Undo { selection, excluded: Vec::new() },
         registry::view::log_index(&ctx.view),
-    )?;
+    );
     let reader = ctx.registrar().map_or(Actor::System, Actor::Registrar);
     Ok(bulk::groups(&ctx.view, &order, &reader).map_err(operations::ApiError::from)?)
 }

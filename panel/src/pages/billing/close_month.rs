@@ -163,7 +163,6 @@ fn waiting(
             MissingInvoiceData::VatId | MissingInvoiceData::WellFormedVatId => ("vat-id", profile),
             MissingInvoiceData::SellerVatId => ("seller-vat-id", "/seller".into()),
             MissingInvoiceData::TaxRate(_) => ("tax-rate", "/seller".into()),
-            MissingInvoiceData::FeatureLevel => ("upgrade", "/seller".into()),
             MissingInvoiceData::Defect => ("defect", "/readiness".into()),
             MissingInvoiceData::ExchangeRate(currency) => {
                 currencies.extend((!currencies.contains(&currency)).then_some(currency));

@@ -10,7 +10,7 @@ use crate::{
     request_context::RequestContext,
 };
 use registry::{
-    Actor,
+    Actor, Command,
     billing::{self, Currency, Money},
 };
 use stripe::{Merchant, Stripe, StripeError};
@@ -124,9 +124,7 @@ pub async fn finish(ctx: &RequestContext, handle: &str, session: &str) -> Result
         let keys = ctx.panel.services.keys.for_repository(&repository.name);
         let payment =
             transaction.to_card_payment(keys, ctx.panel.random_bytes()).map_err(PageError::internal)?;
-        // If the first command is refused, the job tries the others.
-        let Some(command) = payment.into_commands(&view)?.into_iter().next() else { return Ok(pending) };
-        if ctx.submit(command, Actor::System).await.is_err() {
+        if ctx.submit(Command::CardPayment(Box::new(payment)), Actor::System).await.is_err() {
             return Ok(pending);
         }
     }

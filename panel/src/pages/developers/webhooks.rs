@@ -117,7 +117,7 @@ pub async fn create(ctx: RequestContext) -> PageResult {
         return Err(page.error_at("url", ctx.t("dev-url-invalid")));
     }
 
-    let create = services.prepare_webhook(&ctx.view, &url, &event_types)?;
+    let create = services.prepare_webhook(&url, &event_types)?;
     let secret = services.webhook_secret_text(&create.secret)?;
     submit_and_reveal(&ctx, Command::WebhookCreate(Box::new(create)), secret, page).await
 }

@@ -21,7 +21,6 @@ use crate::{
 use registry::{
     Command, ContactId, DomainName, Freshness, RegistrarId,
     domain::{self, AuthInfoIssue, NameCondition},
-    engine::feature_level,
     mail::registrant_link::{LinkedRegistrant, RegistrantLink, RegistrantLinkRequest},
     tld::{self, NameLocation},
     types::{authinfo::NewAuthInfo, epp_status::Status, idn},
@@ -92,8 +91,7 @@ pub async fn issue_authinfo(mut ctx: RequestContext) -> PageResult {
 
     ctx.panel.memory.registrant_link_throttle.ensure_admitted(ctx.peer)?;
     let code = pages::domain::new_authinfo(&ctx);
-    let level = feature_level::current(&ctx.view)?;
-    let authinfo = NewAuthInfo::new(&ctx.panel.services.keys, level, ctx.panel.random_bytes(), &code);
+    let authinfo = NewAuthInfo::new(&ctx.panel.services.keys, ctx.panel.random_bytes(), &code);
     let issue = AuthInfoIssue {
         name: name.clone(),
         registrant: registrant.id,

@@ -13,7 +13,6 @@ use operations::{ContactModel, ContactType, CreateTld, Mutation, PolicyExample, 
 use registry::{
     Command, Feature, Reply,
     contact::ContactRole,
-    engine::feature_level,
     tld::{DRAFT_TITLE_MAX, DraftKey, Policy},
 };
 
@@ -108,8 +107,7 @@ async fn save_draft(ctx: &RequestContext, request: CreateTld, title: String, for
     let Command::TldCreate(create) = command else { return Err(PageError::NotFound) };
 
     let key = |key: &str, value: String| DraftKey { key: key.to_owned(), was: String::new(), value };
-    let mut keys =
-        DraftKey::between(&Policy::for_new_tld(feature_level::current(&ctx.view)?), &create.policy);
+    let mut keys = DraftKey::between(&Policy::for_new_tld(), &create.policy);
     keys.push(key(DraftKey::ROID_SUFFIX, create.roid_suffix));
     keys.extend(example.map(|example| key(EXAMPLE_KEY, example.to_string())));
 

@@ -15,7 +15,6 @@ use operations::PolicyChange;
 use registry::{
     Command, DomainName,
     billing::PricedCommand,
-    engine::feature_level,
     tld::{self, ChangeScope, DnsPolicy, KEYS, Policy, PolicyKey, ValueKind},
 };
 
@@ -59,7 +58,7 @@ pub fn blocks(
     let Some((name, new)) = proposed(command) else { return Ok(Vec::new()) };
     let stored = stored_policy(ctx, name)?;
     let is_new = stored.is_none();
-    let defaults = Policy::for_new_tld(feature_level::current(&ctx.view)?);
+    let defaults = Policy::for_new_tld();
     let old = stored.unwrap_or(defaults);
     let prices = price_diff::price_card(ctx, &old, new)?;
 

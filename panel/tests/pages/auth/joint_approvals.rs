@@ -11,7 +11,7 @@ use registry::{
         DomainAddRem, DomainDelete, DomainExempt, DomainRenew, DomainRestore, DomainTransfer, DomainUpdate,
         RestoreOp, TransferOp,
     },
-    engine::{feature_level, journal::JournalRow},
+    engine::journal::JournalRow,
     poll::queue::{self, QueuedMessage},
     types::authinfo::{AuthProof, NewAuthInfo},
     view::paged_lists,
@@ -32,7 +32,7 @@ fn transfer(name: &str, op: TransferOp, proof: AuthProof) -> Command {
 
 fn request_transfer(harness: &Harness, name: &str) {
     let code = "Kq7.tR2_xW5+zD8mKq7.tR2";
-    let authinfo = NewAuthInfo::new(&harness.keys, feature_level::NEWEST, Default::default(), code).unwrap();
+    let authinfo = NewAuthInfo::new(&harness.keys, Default::default(), code).unwrap();
     let proof = AuthProof::Matches(authinfo.stored.unwrap());
     let update = DomainUpdate { name: name.into(), authinfo: Some(authinfo), ..DomainUpdate::default() };
     harness.run_ok(&Actor::Registrar(harness.registrar("alpha").0), Command::DomainUpdate(Box::new(update)));

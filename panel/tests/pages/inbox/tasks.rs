@@ -13,7 +13,7 @@ use registry::{
     billing::{AccountSet, ManualEntry, Money},
     contact::{ContactTransfer, ContactUpdate},
     domain::{DomainDelete, DomainRestore, DomainTransfer, DomainUpdate, RestoreOp, TransferOp},
-    engine::{defect, feature_level},
+    engine::defect,
     registrar::{AcceptedCertificate, RegistrarUpdate},
     reports,
     tld::Policy,
@@ -100,9 +100,7 @@ async fn with_open_work() -> Harness {
     );
 
     let name = || "leaving.example".to_owned();
-    let authinfo =
-        NewAuthInfo::new(&harness.keys, feature_level::NEWEST, Default::default(), "Kq7.tR2_xW5+zD8mKq7.tR2")
-            .unwrap();
+    let authinfo = NewAuthInfo::new(&harness.keys, Default::default(), "Kq7.tR2_xW5+zD8mKq7.tR2").unwrap();
     let proof = AuthProof::Matches(authinfo.stored.unwrap());
     harness.run_ok(
         &alpha,
@@ -315,9 +313,7 @@ async fn the_operator_learns_which_object_has_a_defect() {
 async fn the_sponsor_answers_a_contacts_transfer() {
     let harness = Harness::new();
     let handle = harness.add_contact("leaving", "alpha");
-    let authinfo =
-        NewAuthInfo::new(&harness.keys, feature_level::NEWEST, Default::default(), "Kq7.tR2_xW5+zD8mKq7.tR2")
-            .unwrap();
+    let authinfo = NewAuthInfo::new(&harness.keys, Default::default(), "Kq7.tR2_xW5+zD8mKq7.tR2").unwrap();
     let proof = AuthProof::Matches(authinfo.stored.unwrap());
     let update =
         ContactUpdate { handle: handle.clone(), authinfo: Some(authinfo), ..ContactUpdate::default() };

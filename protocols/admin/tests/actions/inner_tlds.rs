@@ -43,18 +43,6 @@ async fn a_pause_names_those_that_keep_running() {
 }
 
 #[tokio::test]
-async fn only_the_option_waits_for_the_upgrade() {
-    let node = with_inner_tlds(Node::at_level(6).await).await;
-    // This node has no leader to check the level, but a dry run checks it too.
-    let error = node.client.preview(&pause(&node, "xx", true)).await.unwrap_err();
-    assert!(error.to_string().contains("level 7"), "{error}");
-
-    let plain = pause(&node, "xx", false);
-    assert!(json!(plain).get("with_inner_tlds").is_none(), "older nodes refuse the field");
-    assert!(!node.client.call(&plain).await.unwrap().warnings[0].contains("--with-inner-tlds"));
-}
-
-#[tokio::test]
 async fn lists_and_policies_name_those_in_which_they_would_matter() {
     let node = with_inner_tlds(Node::start().await).await;
     let labels = |tld: &str| json!({ "name": tld, "kind": "reserved", "labels": ["police", "gov"] });

@@ -80,7 +80,7 @@ fn cluster_status() -> ClusterStatus {
         ..fake_node::voter(id)
     };
     let status = fake_node::cluster_status("example", 3, vec![member(1, true), member(2, false)]);
-    ClusterStatus { cluster_id: CLUSTER_ID.into(), level: 1, ..status }
+    ClusterStatus { cluster_id: CLUSTER_ID.into(), ..status }
 }
 
 /// Nodes 1 and 2 vote, node 3 is an edge.
@@ -126,14 +126,10 @@ pub struct Node {
 
 impl Node {
     pub async fn start() -> Node {
-        Node::at_level(feature_level::NEWEST).await
+        Node::in_cluster(two_nodes()).await
     }
 
-    pub async fn at_level(level: u8) -> Node {
-        Node::in_cluster(two_nodes(), level).await
-    }
-
-    pub async fn in_cluster(cluster: FakeNode, level: u8) -> Node {
+    pub async fn in_cluster(cluster: FakeNode) -> Node {
         let clock = Arc::new(AtomicI64::new(1_800_000_000_000));
         let reading = clock.clone();
         let solo = Standalone::memory(Arc::new(move || Timestamp(reading.load(Ordering::SeqCst))));
@@ -144,7 +140,12 @@ impl Node {
             documentation_addresses: true,
             still_clock: false,
         };
-        solo.run(Command::LevelRaise(LevelRaise { to: level }), Actor::System, svtrids.next()).unwrap();
+        solo.run(
+            Command::LevelRaise(LevelRaise { to: feature_level::NEWEST }),
+            Actor::System,
+            svtrids.next(),
+        )
+        .unwrap();
         solo.run(Command::RepositoryCreate(found), Actor::System, svtrids.next()).unwrap();
         let keys = Arc::new(Keys::new(&BTreeMap::from([(1, [7; 64])])));
         let services = Services::new(solo.clone(), Arc::new(cluster), keys, "main".into(), svtrids);

@@ -9,7 +9,6 @@ use crate::record_conversion::from_labels;
 use domain::base::iana::Rtype;
 use registry::{
     DomainName,
-    engine::feature_level::NEWEST,
     tld::DS_MAX,
     types::dnssec::{DnsKey, Ds},
     zone::{CdsRequest, Finding, FindingKind},
@@ -111,8 +110,7 @@ fn to_publish(
     if let Some(finding) = unknown_digest(&ds) {
         return Err(finding);
     }
-    // The rule checks them again, at the cluster's level.
-    if ds.len() > usize::from(DS_MAX) || ds.iter().any(|ds| ds.validate(NEWEST).is_err()) {
+    if ds.len() > usize::from(DS_MAX) || ds.iter().any(|ds| ds.validate().is_err()) {
         return Err(unacceptable());
     }
     if needs_keys {

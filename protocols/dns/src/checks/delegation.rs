@@ -194,10 +194,6 @@ impl<B: Backend> Scanner<B> {
             addresses.iter().map(|at| self.client.apex(*at, &target.name, wants_keys, wants_cds)).collect();
         for (result, at) in join_all(asking).await.into_iter().zip(&addresses) {
             let label = format!("{server} ({})", at.ip());
-            let result = result.and_then(|mut apex| {
-                let is_unreported = !target.can_report(FindingKind::CdsQueryFailed);
-                apex.cds_error.take_if(|_| is_unreported).map_or(Ok(apex), Err)
-            });
             match result {
                 Ok(apex) if apex.cds_error.is_some() => {
                     answers.findings.push(FindingKind::CdsQueryFailed.about(&label));

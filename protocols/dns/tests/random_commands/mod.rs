@@ -53,10 +53,9 @@ impl Registrar {
         Registrar::with_shrink_max(seed, Percent(100))
     }
 
-    /// At the newest level, with a zone that withholds the removals of `d40.example` to `d54.example`.
+    /// With a zone that withholds the removals of `d40.example` to `d54.example`.
     pub fn with_withheld_removals(seed: u64) -> Registrar {
         let mut new = Registrar::with_shrink_max(seed, Percent(1));
-        new.replicate(Command::LevelRaise(LevelRaise { to: NEWEST }), Actor::System);
         let host = "ns9.elsewhere.invalid";
         new.run(Command::HostCreate(Box::new(HostCreate {
             name: host.into(),
@@ -146,6 +145,7 @@ impl Registrar {
             ..ProviderSet::default()
         };
         for command in [
+            Command::LevelRaise(LevelRaise { to: NEWEST }),
             Command::RepositoryCreate(found),
             Command::TldCreate(Box::new(TldCreate {
                 name: "example".into(),
@@ -196,7 +196,6 @@ impl Registrar {
     pub fn publish_part_of_an_import(&mut self) {
         let zone = registry::DomainName::parse("example").unwrap();
         for command in [
-            Command::LevelRaise(LevelRaise { to: NEWEST }),
             Command::ImportBegin(ImportBegin {
                 tlds: vec![zone.to_string()],
                 source: [0; 32],

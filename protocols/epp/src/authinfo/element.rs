@@ -26,13 +26,13 @@ pub enum AuthInfoElement {
 type Credentials<'a> = (&'a str, Option<&'a str>);
 
 impl AuthInfoElement {
-    /// Hashes the value for storage in a cluster at this feature level.
+    /// Hashes the value for storage.
     ///
     /// # Errors
     /// The scheme is not supported, or this node has no keys.
-    pub(crate) fn hashed(&self, service: &EppService, level: u8) -> Result<NewAuthInfo, CommandError> {
+    pub(crate) fn hashed(&self, service: &EppService) -> Result<NewAuthInfo, CommandError> {
         match self {
-            AuthInfoElement::Password { secret, .. } => Ok(service.hash_authinfo(level, secret.reveal())?),
+            AuthInfoElement::Password { secret, .. } => Ok(service.hash_authinfo(secret.reveal())?),
             AuthInfoElement::Extended => Err(unsupported().into()),
         }
     }

@@ -6,7 +6,6 @@ use registry::{
     Actor, Backend, Command, CommandKind, Freshness, HangUp, Outcome, Reply, SvTrid, Unavailable,
     WriteClient,
     billing::PurchaseTerms,
-    engine::feature_level,
     reports::Counter,
     repository::Repository,
     view::{ViewCache, may_be_contested},
@@ -52,9 +51,8 @@ type Attempt = Result<Command, CommandError>;
 
 type SealFn = Box<dyn FnOnce(&EppService, &LoggedInClient) -> Result<Command, CommandError> + Send>;
 
-/// The last parameter is the cluster's feature level.
 type ValidateFn =
-    Box<dyn FnOnce(&EppService, &LoggedInClient, &Repository, u8) -> Result<Command, CommandError> + Send>;
+    Box<dyn FnOnce(&EppService, &LoggedInClient, &Repository) -> Result<Command, CommandError> + Send>;
 
 impl WriteCommand {
     fn with_builder(
@@ -87,11 +85,10 @@ impl WriteCommand {
     }
 
     /// Creates a command with personal data or an authInfo, which are validated before they are encrypted or hashed.
-    /// `build` also gets the feature level.
     pub(crate) fn validated(
         kind: RequestKind,
         subject: CommandSubject,
-        build: impl FnOnce(&EppService, &LoggedInClient, &Repository, u8) -> Result<Command, CommandError>
+        build: impl FnOnce(&EppService, &LoggedInClient, &Repository) -> Result<Command, CommandError>
         + Send
         + 'static,
         response: fn(Reply) -> ResponseBody,
@@ -210,8 +207,7 @@ impl<B: Backend> Session<B> {
             Builder::Validated(build) => {
                 let view = self.local_view().await?;
                 let repository = self.service.cache.repository(&view).map_err(from_rule_error)?;
-                let level = feature_level::current(&view).map_err(|error| from_rule_error(error.into()))?;
-                Ok(build(&self.service, client, &repository, level))
+                Ok(build(&self.service, client, &repository))
             }
             Builder::Compared(build) => self.with_view(build, subject, client).await,
         }

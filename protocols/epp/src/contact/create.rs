@@ -52,16 +52,15 @@ pub fn parse(
         };
 
         let subject = CommandSubject::contact(handle.clone(), data.clone());
-        let build =
-            move |service: &EppService, client: &LoggedInClient, repository: &Repository, level: u8| {
-                let authinfo = authinfo.hashed(service, level)?;
-                ensure_within_limits(&data, None)?;
-                let prepared =
-                    PreparedContact::new(&service.keys, repository, &handle, service.random_bytes(), &data)?;
-                let proofs = extension.proofs(service, &client.repository, &handle)?;
-                let create = ContactCreate { proofs, ..ContactCreate::new(handle, prepared, authinfo) };
-                Ok(Command::ContactCreate(Box::new(create)))
-            };
+        let build = move |service: &EppService, client: &LoggedInClient, repository: &Repository| {
+            let authinfo = authinfo.hashed(service)?;
+            ensure_within_limits(&data, None)?;
+            let prepared =
+                PreparedContact::new(&service.keys, repository, &handle, service.random_bytes(), &data)?;
+            let proofs = extension.proofs(service, &client.repository, &handle)?;
+            let create = ContactCreate { proofs, ..ContactCreate::new(handle, prepared, authinfo) };
+            Ok(Command::ContactCreate(Box::new(create)))
+        };
 
         Ok(WriteCommand::validated(RequestKind::ContactCreate, subject, build, response))
     })

@@ -85,10 +85,7 @@ pub fn parse(
 
         let subject = CommandSubject::new(Ns::Contact, &*handle);
         let build = move |ctx: &ReadContext<'_>| {
-            let level =
-                registry::engine::feature_level::current(ctx.view).map_err(registry::RuleError::Storage)?;
-            let authinfo =
-                change.authinfo.as_ref().map(|secret| secret.hashed(ctx.service, level)).transpose()?;
+            let authinfo = change.authinfo.as_ref().map(|secret| secret.hashed(ctx.service)).transpose()?;
             let data = change.data(ctx, &handle)?;
             let proofs = extension.proofs(ctx.service, &ctx.client.repository, &handle)?;
             let update = ContactUpdate {

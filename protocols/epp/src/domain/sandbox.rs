@@ -62,7 +62,7 @@ pub(crate) fn parse(update: &Element<'_>) -> Result<CommandBody, SyntaxError> {
     Ok(WriteCommand::compared(KIND, subject, build, |_| ResponseBody::default()).into())
 }
 
-/// The rules check this too, but a cluster at an older feature level would ask for an upgrade instead.
+/// The rules check this too, but a malformed trigger never reaches them.
 fn ensure_sandbox(ctx: &ReadContext<'_>) -> Result<(), CommandError> {
     if repository::is_sandbox(ctx.view).map_err(RuleError::from)? {
         Ok(())

@@ -90,8 +90,8 @@ pub fn parse(
 
     let application = extensions.opt(Ns::Launch, "update", launch::application)?;
     let subject = CommandSubject::new(Ns::Domain, &*update.name);
-    let build = move |service: &EppService, _: &LoggedInClient, _: &Repository, level: u8| {
-        let update = update.into_command(service, level)?;
+    let build = move |service: &EppService, _: &LoggedInClient, _: &Repository| {
+        let update = update.into_command(service)?;
         Ok(match application {
             Some(application) => {
                 Command::ApplicationUpdate(Box::new(ApplicationUpdate { application, update }))
@@ -120,11 +120,11 @@ fn change(element: &Element<'_>) -> Result<Change, SyntaxError> {
 }
 
 impl Update {
-    fn into_command(self, service: &EppService, level: u8) -> Result<DomainUpdate, CommandError> {
+    fn into_command(self, service: &EppService) -> Result<DomainUpdate, CommandError> {
         let authinfo = match &self.change.authinfo {
             None => None,
-            Some(None) => Some(service.hash_authinfo(level, "")?),
-            Some(Some(secret)) => Some(secret.hashed(service, level)?),
+            Some(None) => Some(service.hash_authinfo("")?),
+            Some(Some(secret)) => Some(secret.hashed(service)?),
         };
         Ok(DomainUpdate {
             name: self.name,

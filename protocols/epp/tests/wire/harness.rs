@@ -18,6 +18,7 @@ use registry::{
     Actor, Backend, Command, Outcome, Reply, Standalone, SvTrid, SvTridGenerator, Timestamp,
     contact::ContactRole,
     crypto::{password_hash, seal::Keys},
+    engine::feature_level::{LevelRaise, NEWEST},
     registrar::{AcceptedCertificate, RegistrarCreate, RegistrarProfile, SESSIONS_DEFAULT},
     repository::RepositoryCreate,
     tld::{DataModel, Policy, TldCreate},
@@ -94,6 +95,7 @@ impl TestServer<Standalone> {
             clock,
             sequence: AtomicU64::new(1),
         };
+        server.operate(Command::LevelRaise(LevelRaise { to: NEWEST }));
         server.operate(Command::RepositoryCreate(RepositoryCreate {
             name: "main".to_owned(),
             roid_suffix: "NAMINGO".to_owned(),

@@ -79,7 +79,7 @@ fn render(view: &View, name: &str) -> Answer<Host> {
         updated_by: found.updater,
         updated_at: found.host.updated.map(Time),
     };
-    Success::object(view, body, found.host.row, found.host.sponsor)
+    Success::object(body, found.host.row, found.host.sponsor)
 }
 
 pub(super) fn entity_tag(call: &Call, view: &View) -> Result<Option<EntityTag>, Problem> {

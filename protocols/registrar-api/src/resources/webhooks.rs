@@ -120,10 +120,9 @@ async fn create(call: Arc<Call>, new: NewWebhook) -> Answer<Webhook> {
         ApiErrorKind::BadRequest => Problem::invalid(&error.reason, error.message),
         _ => error.into(),
     };
-    let prepare =
-        |view: &View| call.services().prepare_webhook(view, &new.url, &new.event_types).map_err(at_field);
+    let prepare = || call.services().prepare_webhook(&new.url, &new.event_types).map_err(at_field);
     // A replay is recognized before the URL is refused: the allowed networks may have changed since.
-    let done = call.write(|view| Ok(Command::WebhookCreate(Box::new(prepare(view)?)))).await?;
+    let done = call.write(|_| Ok(Command::WebhookCreate(Box::new(prepare()?)))).await?;
     let Reply::WebhookCreated { id } = done.reply else {
         return Err(Problem::internal(&"adding a webhook had the reply of another command"));
     };

@@ -2,7 +2,7 @@
 //! use it too.
 //!
 //! The TLD `test` requires contacts, `example` accepts none, and `münchen` is internationalized. Time begins at
-//! 2026-11-24T17:00:00Z and advances one minute with each command.
+//! 2026-11-24T16:59:00Z and advances one minute with each command.
 
 #![allow(dead_code, reason = "each test file uses its part")]
 
@@ -25,6 +25,7 @@ use registry::{
     },
     crypto::seal::{Keys, NONCE_BYTES, SECRET_LEN, SealContext},
     domain::{DomainCreate, NameServers, Period, PeriodUnit, SecDns},
+    engine::feature_level::{LevelRaise, NEWEST},
     host::HostCreate,
     registrar::{PostalAddress, RegistrarCreate, RegistrarProfile},
     repository::{self, RepositoryCreate},
@@ -76,7 +77,7 @@ struct Seed {
 
 impl Seed {
     fn new() -> Seed {
-        let begin = Timestamp::parse("2026-11-24T17:00:00Z").unwrap().0;
+        let begin = Timestamp::parse("2026-11-24T16:59:00Z").unwrap().0;
         let now = AtomicI64::new(begin);
         let clock = move || Timestamp(now.fetch_add(MINUTE_MS, Ordering::SeqCst));
         Seed { backend: Standalone::memory(Arc::new(clock)), keys: keys(), ids: SvTridGenerator::new(1, 1) }
@@ -89,6 +90,7 @@ impl Seed {
     }
 
     fn policy(&self) {
+        self.run(Command::LevelRaise(LevelRaise { to: NEWEST }));
         self.run(Command::RepositoryCreate(RepositoryCreate {
             name: REPOSITORY.into(),
             roid_suffix: "NAMINGO".into(),

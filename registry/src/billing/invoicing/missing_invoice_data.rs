@@ -2,7 +2,6 @@
 
 use super::{entries_to_invoice_lines::AccountMonthKey, monthly_invoice_run::tax, vat_number_syntax};
 use crate::{
-    Feature,
     billing::{Currency, ExchangeRates, Seller, TaxTreatment},
     registrar,
     types::time::Timestamp,
@@ -24,8 +23,6 @@ pub enum MissingInvoiceData {
     TaxRate(Timestamp),
     /// An exchange rate.
     ExchangeRate(Currency),
-    /// The seller charges no tax, which feature level 1 can't state.
-    FeatureLevel,
     /// The account's entries are broken, or don't add up to its sum.
     Defect,
 }
@@ -48,11 +45,6 @@ impl fmt::Display for MissingInvoiceData {
             ),
             MissingInvoiceData::ExchangeRate(currency) => write!(f, "the exchange rate of {currency} is missing"),
             MissingInvoiceData::Defect => f.write_str("the account contradicts its entries; run `data check`"),
-            MissingInvoiceData::FeatureLevel => write!(
-                f,
-                "an invoice without VAT needs feature level {}; run `cluster upgrade`",
-                Feature::InvoicesWithoutVat.level()
-            ),
         }
     }
 }
@@ -74,19 +66,13 @@ pub(super) fn tax_or_missing(
     Ok(match (tax(seller, &buyer), seller.highest_rate(month)) {
         (None, _) => Err(MissingInvoiceData::VatId),
         (Some(TaxTreatment::Standard), None) => Err(MissingInvoiceData::TaxRate(month.start())),
-        (Some(TaxTreatment::Standard), Some(0)) if !Feature::InvoicesWithoutVat.is_on(db)? => {
-            Err(MissingInvoiceData::FeatureLevel)
-        }
         // these show neither VAT numbers nor tax
         (Some(tax @ TaxTreatment::Outside), _) | (Some(tax @ TaxTreatment::Standard), Some(0)) => Ok(tax),
         _ if buyer.billing.vat_id.as_deref().is_some_and(is_malformed) => {
             Err(MissingInvoiceData::WellFormedVatId)
         }
         _ if !seller.has_vat_id() => Err(MissingInvoiceData::SellerVatId),
-        (Some(TaxTreatment::Standard), _) if lacks_rate => Err(MissingInvoiceData::ExchangeRate(currency)),
-        (Some(TaxTreatment::ReverseCharge), _)
-            if lacks_rate && Feature::ReverseChargeExchangeRates.is_on(db)? =>
-        {
+        (Some(TaxTreatment::Standard | TaxTreatment::ReverseCharge), _) if lacks_rate => {
             Err(MissingInvoiceData::ExchangeRate(currency))
         }
         (Some(tax), _) => Ok(tax),

@@ -190,13 +190,12 @@ struct OpenAccount {
 /// The accounts with months up to `last` that are not closed.
 fn open_accounts(view: &View, last: Month) -> Result<Vec<OpenAccount>, StorageError> {
     let mut all = Vec::new();
-    let skips_empty = Feature::SkipEmptyMonths.is_on(view)?;
     for item in view.range(&ACCOUNT, ..(AccountOwner::Tld(TldId::NONE).key(Currency::default()))) {
         let ((_, registrar, currency), account) = item?;
         let mut open = OpenAccount::default();
         for (month, ..) in account.open.into_iter().filter(|(month, ..)| *month <= last) {
             let key = (RegistrarId(registrar), currency, month);
-            if !skips_empty || !is_empty_month(view, key)? {
+            if !is_empty_month(view, key)? {
                 open.first = Some(key);
                 break;
             }

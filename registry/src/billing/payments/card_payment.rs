@@ -3,18 +3,13 @@
 
 use super::bank_transaction::{BankBooking, BankImport, NewBankTransaction};
 use crate::{
-    billing::{
-        RecordPayment,
-        ledger::{
-            entry::{PostedEntry, find_entry},
-            payment::{invalid, record},
-        },
+    billing::ledger::{
+        entry::{PostedEntry, find_entry},
+        payment::{invalid, record},
     },
     crypto::seal::Sealed,
     engine::{
         actor::Actor,
-        command::Command,
-        feature::Feature,
         outcome::Reply,
         refusal::{Refusal, RuleError},
         rule::{Rule, RuleContext},
@@ -43,7 +38,7 @@ impl BankBooking {
         db.has(&PAYMENT, &(self.money.currency, self.reference.clone()))
     }
 
-    /// Whether a node has posted it as a card payment. Before [`Feature::AtomicCardPayments`], it could also reach staff.
+    /// Whether a node has posted it as a card payment. Before level 6, it could also reach staff.
     pub fn is_posted_by_card(&self, db: &impl Read) -> Result<bool, StorageError> {
         let Some(key) = db.get(&PAYMENT, &(self.money.currency, self.reference.clone()))? else {
             return Ok(false);
@@ -55,7 +50,7 @@ impl BankBooking {
 
     /// # Errors
     /// Assigning it would count a card payment twice.
-    pub fn ensure_assignable(&self, db: &impl Read) -> Result<(), RuleError> {
+    pub(super) fn ensure_assignable(&self, db: &impl Read) -> Result<(), RuleError> {
         if self.is_posted_by_card(db)? {
             let reason =
                 format!("the card payment {} is posted already; ignore this transaction", self.reference);
@@ -71,20 +66,8 @@ impl BankBooking {
 }
 
 impl CardPayment {
-    /// The commands to try in turn, until one is done or finds that the payment exists.
-    pub fn into_commands(self, db: &impl Read) -> Result<Vec<Command>, StorageError> {
-        if Feature::AtomicCardPayments.is_on(db)? {
-            return Ok(vec![Command::CardPayment(Box::new(self))]);
-        }
-        let unassigned = Command::BankImport(Box::new(self.to_unassigned()));
-        if self.needs_staff(db)? {
-            return Ok(vec![unassigned]);
-        }
-        Ok(vec![Command::RecordPayment(self.to_payment()), unassigned])
-    }
-
     /// Staff may have assigned an earlier movement to another account, so they get its reversals too.
-    pub fn needs_staff(&self, db: &impl Read) -> Result<bool, StorageError> {
+    fn needs_staff(&self, db: &impl Read) -> Result<bool, StorageError> {
         for booking in &self.earlier {
             if db.has(&BANK_REFERENCE, &booking.key())? {
                 return Ok(true);
@@ -104,12 +87,6 @@ impl CardPayment {
         }
         let Some(key) = db.get(&PAYMENT, &(currency, refund.reference.clone()))? else { return Ok(None) };
         find_entry(db, key)
-    }
-
-    /// For clusters without [`Feature::AtomicCardPayments`], whose payments have no day.
-    pub fn to_payment(&self) -> RecordPayment {
-        let BankBooking { money, reference, .. } = self.booking.clone();
-        RecordPayment { registrar: self.registrar.clone(), money, reference, day: None }
     }
 
     /// It waits for staff like a bank transaction that names no registrar.

@@ -2,7 +2,7 @@
 
 use super::quote::no_account;
 use crate::{
-    DomainName, Feature, RegistrarId,
+    DomainName, RegistrarId,
     billing::{
         Currency, FeeData, FeeLine, LedgerEntryKind, Money, OPEN, Order, STANDARD, TokenHash, TokenUse,
         account_in, phase_at,
@@ -179,10 +179,9 @@ pub fn pending_transfer(
         return Ok(None);
     }
 
-    let now = Timestamp(view.header().state_time);
-    let completion = if Feature::TransferForecasts.is_on(view)? { transfer.action } else { now };
     // The grace period of a late renewal can overlap that of the next one.
-    let renewals = domain.open_graces(completion).filter(|grace| grace.service == BillableService::AutoRenew);
+    let renewals =
+        domain.open_graces(transfer.action).filter(|grace| grace.service == BillableService::AutoRenew);
     let credit = renewals.filter_map(|grace| grace.refundable).reduce(|sum, more| {
         if more.currency == sum.currency { Money { units: sum.units + more.units, ..sum } } else { sum }
     });

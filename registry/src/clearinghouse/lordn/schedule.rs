@@ -11,7 +11,7 @@
 //! | 3:00 | what was registered since 0:00 | |
 
 use super::{LINES_MAX, LordnQueue, LordnState, zones::newest_files};
-use crate::{Feature, HOUR_MS, Timestamp};
+use crate::{HOUR_MS, Timestamp};
 use std::collections::BTreeSet;
 use storage::{Read, StorageError};
 
@@ -61,15 +61,9 @@ pub fn is_due(db: &impl Read, queue: &LordnQueue, now: Timestamp) -> Result<bool
             return Ok(false);
         }
     }
-    if is_time_taken(db, queue, now)? {
-        return Ok(false);
-    }
 
-    if let Some(repeat) = next_repeat(db, queue)? {
-        // Earlier feature levels put all lines into each file.
-        if Feature::LordnRepeats.is_on(db)? || repeat.roids == ready_roids(db, queue)? {
-            return Ok(true);
-        }
+    if next_repeat(db, queue)?.is_some() {
+        return Ok(true);
     }
 
     if let Some((_, last)) = newest.last() {
@@ -81,15 +75,4 @@ pub fn is_due(db: &impl Read, queue: &LordnQueue, now: Timestamp) -> Result<bool
         }
     }
     Ok(!ready_roids(db, queue)?.is_empty())
-}
-
-/// Before zones share their files, the rule avoids only the creation times of its own zone.
-fn is_time_taken(db: &impl Read, queue: &LordnQueue, now: Timestamp) -> Result<bool, StorageError> {
-    if Feature::LordnZones.is_on(db)? {
-        return Ok(false);
-    }
-    let others = queue.in_all_zones(db)?.into_iter().skip(1).flat_map(|other| LordnQueue::both(&other.tld));
-    Ok(newest_files(db, others.collect())?
-        .pop()
-        .is_some_and(|(_, file)| now < file.created.plus_ms(SPACING_MS)))
 }

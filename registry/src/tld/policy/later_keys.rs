@@ -2,9 +2,8 @@
 //! existing TLDs don't change. New TLDs may get another value.
 
 use crate::{
-    Feature,
     engine::feature_level::FIRST,
-    tld::{KEYS, Policy, PolicyError, PolicyKey, TransferContacts},
+    tld::{KEYS, Policy, PolicyKey, TransferContacts},
     types::authinfo::MinStrength,
 };
 
@@ -34,38 +33,13 @@ impl Policy {
         KEYS.iter().filter(|key| key.is_kept_if_omitted()).map(|key| key.name)
     }
 
-    /// The defaults of a TLD that is created in a cluster at this feature level.
-    pub fn for_new_tld(level: u8) -> Policy {
-        let mut policy = Policy::default();
-        if Feature::AuthInfoEstimate.is_on_at(level) {
-            policy.authinfo_bits = MinStrength::DEFAULT;
+    /// The defaults of a new TLD.
+    pub fn for_new_tld() -> Policy {
+        Policy {
+            authinfo_bits: MinStrength::DEFAULT,
+            transfer_contacts: TransferContacts::Copy,
+            authinfo_reset: true,
+            ..Policy::default()
         }
-        if Feature::CopyContactsByDefault.is_on_at(level) {
-            policy.transfer_contacts = TransferContacts::Copy;
-        }
-        policy.authinfo_reset = Feature::AuthInfoResetByDefault.is_on_at(level);
-        policy
-    }
-
-    /// The keys whose values a cluster at this feature level can't store. Those in [`RESET_IF_OMITTED`] are refused
-    /// only when the command is submitted.
-    pub(super) fn level_errors(&self, level: u8) -> Vec<PolicyError> {
-        let values = self.pairs().into_iter().zip(Policy::default().pairs());
-        let mut errors = Vec::new();
-        for (key, ((_, value), (_, default))) in KEYS.iter().zip(values) {
-            if level < key.since && key.is_kept_if_omitted() && value != default {
-                let must =
-                    format!("be {default} until feature level {}: run `cluster upgrade` first", key.since);
-                errors.push(PolicyError::new(key.name, None, must));
-            }
-        }
-        if self.has_launch() && !Feature::LaunchPhases.is_on_at(level) {
-            let must = format!(
-                "have no kind until feature level {}: run `cluster upgrade` first",
-                Feature::LaunchPhases.level()
-            );
-            errors.push(PolicyError::new("phases", None, must));
-        }
-        errors
     }
 }

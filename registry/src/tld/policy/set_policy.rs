@@ -12,7 +12,6 @@ use crate::{
     engine::{
         actor::Actor,
         event::Event,
-        feature_level,
         journal::JournalKey,
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
@@ -151,14 +150,8 @@ impl Policy {
         now: Timestamp,
     ) -> Result<Vec<PolicyError>, StorageError> {
         let mut errors = unknown_registrars(db, self)?;
-        let level = feature_level::current(db)?;
-        errors.extend(self.level_errors(level));
-        if old.is_some() || Feature::CompletePriceLists.is_on_at(level) {
-            errors.extend(self.gaps(db, old, now)?);
-        }
-        if Feature::IcannPriceRules.is_on_at(level) {
-            errors.extend(self.contract_errors(old, now));
-        }
+        errors.extend(self.gaps(db, old, now)?);
+        errors.extend(self.contract_errors(old, now));
         Ok(errors)
     }
 }

@@ -9,7 +9,7 @@ pub use strength::{AuthInfoStrength, MinStrength};
 use crate::{
     ContactId,
     crypto::seal::{Keys, SealError},
-    engine::{feature_level, refusal::Refusal},
+    engine::refusal::Refusal,
     types::time::Timestamp,
 };
 use serde::{Deserialize, Serialize};
@@ -123,20 +123,28 @@ impl NewAuthInfo {
         self.stored.map(|stored| stored.epoch)
     }
 
-    /// Like [`NewAuthInfo::new`], in the form that every feature level takes. For imports, which keep weak values.
+    /// Like [`NewAuthInfo::new`], but rated only by length and alphabet. For imports, which keep weak values.
     ///
     /// # Errors
     /// This node has no keys.
     pub fn for_import(keys: &Keys, salt: [u8; SALT_LEN], secret: &str) -> Result<NewAuthInfo, SealError> {
-        NewAuthInfo::new(keys, feature_level::FIRST, salt, secret)
+        NewAuthInfo::with_strength(keys, salt, secret, AuthInfoStrength::legacy(secret))
     }
 
-    /// Turns a plain value into its stored form, for a cluster at this feature level; `salt` must be random.
+    /// Turns a plain value into its stored form; `salt` must be random.
     ///
     /// # Errors
     /// This node has no keys.
-    pub fn new(keys: &Keys, level: u8, salt: [u8; SALT_LEN], secret: &str) -> Result<NewAuthInfo, SealError> {
-        let strength = AuthInfoStrength::rate(secret, level);
+    pub fn new(keys: &Keys, salt: [u8; SALT_LEN], secret: &str) -> Result<NewAuthInfo, SealError> {
+        NewAuthInfo::with_strength(keys, salt, secret, AuthInfoStrength::estimate(secret))
+    }
+
+    fn with_strength(
+        keys: &Keys,
+        salt: [u8; SALT_LEN],
+        secret: &str,
+        strength: AuthInfoStrength,
+    ) -> Result<NewAuthInfo, SealError> {
         if strength == AuthInfoStrength::Empty {
             return Ok(NewAuthInfo { strength, stored: None });
         }
@@ -183,7 +191,7 @@ mod tests {
 
     #[test]
     fn strength_by_length_and_alphabet() {
-        let strength = |code: &str| AuthInfoStrength::rate(code, 2);
+        let strength = AuthInfoStrength::legacy;
         assert_eq!(strength("aB3$aB3$aB3$aB3$aB3$"), AuthInfoStrength::Rfc9154);
         assert_eq!(strength("aB3$aB3$aB3$aB3$aB3"), AuthInfoStrength::Weak);
         assert_eq!(strength(&"a".repeat(27)), AuthInfoStrength::Weak);

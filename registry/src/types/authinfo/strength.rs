@@ -1,7 +1,6 @@
 //! The strength of a code, and the strength that a TLD requires.
 
 use super::entropy_estimate;
-use crate::Feature;
 use serde::{Deserialize, Deserializer, Serialize, de::Error};
 use std::fmt;
 
@@ -24,16 +23,24 @@ pub enum AuthInfoStrength {
 }
 
 impl AuthInfoStrength {
-    /// Rates a code for a cluster at this feature level.
-    pub(super) fn rate(code: &str, level: u8) -> AuthInfoStrength {
-        let passes_legacy = entropy_estimate::passes_legacy(code);
-        match level {
-            _ if code.is_empty() => AuthInfoStrength::Empty,
-            _ if Feature::AuthInfoEstimate.is_on_at(level) => {
-                AuthInfoStrength::Estimated { bits: entropy_estimate::bits(code).max(1), passes_legacy }
-            }
-            _ if passes_legacy => AuthInfoStrength::Rfc9154,
-            _ => AuthInfoStrength::Weak,
+    pub(super) fn estimate(code: &str) -> AuthInfoStrength {
+        if code.is_empty() {
+            return AuthInfoStrength::Empty;
+        }
+        AuthInfoStrength::Estimated {
+            bits: entropy_estimate::bits(code).max(1),
+            passes_legacy: entropy_estimate::passes_legacy(code),
+        }
+    }
+
+    /// Rates a code only by its length and alphabet.
+    pub(super) fn legacy(code: &str) -> AuthInfoStrength {
+        if code.is_empty() {
+            AuthInfoStrength::Empty
+        } else if entropy_estimate::passes_legacy(code) {
+            AuthInfoStrength::Rfc9154
+        } else {
+            AuthInfoStrength::Weak
         }
     }
 

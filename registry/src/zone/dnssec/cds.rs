@@ -54,8 +54,8 @@ impl CdsRequest {
 
     fn is_acceptable(&self, level: u8) -> bool {
         self.ds.len() <= usize::from(DS_MAX)
-            && self.ds.iter().all(|ds| ds.validate(level).is_ok())
-            && self.keys.iter().all(|key| key.validate(level).is_ok())
+            && self.ds.iter().all(|ds| ds.validate_at(level).is_ok())
+            && self.keys.iter().all(|key| key.validate_at(level).is_ok())
     }
 }
 

@@ -92,9 +92,8 @@ fn changes_are_selected_across_the_ways_in() {
 
 #[test]
 fn a_bulk_action_keeps_its_number_through_an_approval() {
-    assert_eq!(new_bulk_number(&Fixture::at_level(4).view(), svtrid(1)).unwrap(), None);
     let fixture = locked();
-    let bulk = new_bulk_number(&fixture.view(), svtrid(1)).unwrap();
+    let bulk = Some(new_bulk_number(&fixture.view(), svtrid(1)));
     fixture.done(&ALPHA, create(domain("b.example")).in_bulk(bulk));
     fixture.done(&ALPHA, create(domain("c.example")));
     fixture.done(&staff("ada"), request(unlock("a.example")).in_bulk(bulk));

@@ -5,9 +5,11 @@ use registry::{
     Actor, Command, Outcome, Refusal, RegistrarId, StampedRequest,
     billing::{self, BankAssign, BankBooking, CardPayment},
     crypto::sealed_values,
-    engine::feature::Feature,
 };
 use storage::View;
+
+/// The level from which one command posts a card payment or hands it to staff.
+const ATOMIC_SINCE: u8 = 6;
 
 fn payment(reference: &str, amount: &str) -> CardPayment {
     let booking = BankBooking { day: START, money: euro(amount), reference: reference.into() };
@@ -42,7 +44,14 @@ const HARMFUL_ORDER: [Step; 4] = [Step::Job, Step::OpenAccount, Step::Return, St
 /// The job and the payer's return both choose their commands from a view that lacks the payment.
 fn race(level: u8, order: &[Step]) -> Fixture {
     let fixture = Fixture::at_level(level);
-    let mut job = payment("pi_1", "100.00").into_commands(&fixture.view()).unwrap();
+    let mut job = if level >= ATOMIC_SINCE {
+        vec![top_up("pi_1", "100.00")]
+    } else {
+        vec![
+            record_payment("alpha", euro("100.00"), "pi_1"),
+            Command::BankImport(Box::new(payment("pi_1", "100.00").to_unassigned())),
+        ]
+    };
     let payer = job[0].clone();
     for step in order {
         match step {
@@ -82,7 +91,7 @@ fn the_job_and_the_return_of_the_payer_count_once_in_every_order() {
             let mut order = vec![Step::Job, Step::Job];
             order.insert(returns_at, Step::Return);
             order.insert(opens_at, Step::OpenAccount);
-            let fixture = race(Feature::AtomicCardPayments.level(), &order);
+            let fixture = race(ATOMIC_SINCE, &order);
 
             if opens_at > 0 {
                 assert_eq!(totals(&fixture), (0, 1), "{order:?}");
@@ -97,7 +106,7 @@ fn the_job_and_the_return_of_the_payer_count_once_in_every_order() {
 /// It proves that `race` provokes the fault, and that old log entries keep their results.
 #[test]
 fn separate_commands_count_a_payment_twice() {
-    let fixture = race(Feature::AtomicCardPayments.level() - 1, &HARMFUL_ORDER);
+    let fixture = race(ATOMIC_SINCE - 1, &HARMFUL_ORDER);
     assert_eq!(totals(&fixture), (10_000, 1));
     fixture.operate(assign(Some("alpha")));
     assert_eq!(totals(&fixture), (20_000, 0));
@@ -105,11 +114,8 @@ fn separate_commands_count_a_payment_twice() {
 
 #[test]
 fn a_payment_that_is_posted_and_waiting_can_only_be_ignored() {
-    let level = Feature::AtomicCardPayments.level();
-    let fixture = race(level - 1, &HARMFUL_ORDER);
-    assert!(payment("pi_1", "100.00").booking.ensure_assignable(&fixture.view()).is_err());
-
-    fixture.operate(raise_level(level));
+    let fixture = race(ATOMIC_SINCE - 1, &HARMFUL_ORDER);
+    fixture.operate(raise_level(ATOMIC_SINCE));
     let refusal = fixture.refused(&operator(), assign(Some("alpha")));
     assert!(refusal.to_string().contains("pi_1 is posted already"), "{refusal}");
     fixture.operate(assign(None));
@@ -119,7 +125,7 @@ fn a_payment_that_is_posted_and_waiting_can_only_be_ignored() {
 
 #[test]
 fn a_reference_that_staff_have_used_can_be_assigned() {
-    let fixture = race(Feature::AtomicCardPayments.level(), &[Step::Job, Step::OpenAccount]);
+    let fixture = race(ATOMIC_SINCE, &[Step::Job, Step::OpenAccount]);
     fixture.operate(record_payment("alpha", euro("100.00"), "pi_1"));
     fixture.operate(assign(Some("alpha")));
     assert_eq!(totals(&fixture), (20_000, 0));

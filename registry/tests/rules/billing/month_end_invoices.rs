@@ -305,7 +305,7 @@ fn an_invoice_waits_for_the_rate_and_the_number_of_the_seller() {
         (from_day(6), Err(MissingInvoiceData::TaxRate(START.plus_ms(5 * DAY)))),
         (from_day(5), Ok(TaxTreatment::Standard)),
         (Seller { vat_id: None, vat_at: VatAt::Payment, ..seller() }, Err(MissingInvoiceData::SellerVatId)),
-        (without_vat.clone(), Ok(TaxTreatment::Outside)),
+        (without_vat, Ok(TaxTreatment::Outside)),
     ] {
         let fixture = on_credit(Fixture::new(), seller);
         fixture.advance(5 * DAY);
@@ -313,7 +313,6 @@ fn an_invoice_waits_for_the_rate_and_the_number_of_the_seller() {
         assert_eq!(newest_entry(&fixture).entry.kind, LedgerEntryKind::Payment, "no advance invoice");
         assert_eq!(taxed(&fixture), expected);
     }
-    assert_eq!(taxed(&on_credit(Fixture::at_level(1), without_vat)), Err(MissingInvoiceData::FeatureLevel));
 }
 
 #[test]

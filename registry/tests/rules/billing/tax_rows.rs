@@ -109,10 +109,19 @@ fn the_sales_list_gets_an_exchange_rate_at_every_level() {
             Vec::from_iter(sales.iter().map(|sale| sale.net_in_tax_currency))
         };
 
-        // Level 8 issues the invoice without a rate, and its row gets that of the month's other invoice.
+        let rates = ExchangeRates::from([(dollar(), 921_700)]);
         end_month(&fixture);
-        assert_eq!(sales(), if level == 8 { vec![None] } else { vec![] });
-        let issued = close(&fixture, "2026-01", &ExchangeRates::from([(dollar(), 921_700)]));
+        assert_eq!(sales(), []);
+
+        // Invoices of level 8 can lack a rate. Such a row gets that of the month's other invoice.
+        if level == 8 {
+            let closings = billing::prepare_month_end(&fixture.view(), month("2026-01"), &rates).unwrap();
+            let mut closing = closings.into_iter().find(|it| Some(it.registrar) == BETA.registrar()).unwrap();
+            closing.rate = None;
+            fixture.operate(Command::MonthClose(Box::new(closing)));
+            assert_eq!(sales(), [None]);
+        }
+        let issued = close(&fixture, "2026-01", &rates);
         assert_eq!(sales(), [Some(euro("92.17"))]);
         assert_eq!(issued[0].states_rate, level == 9);
     }

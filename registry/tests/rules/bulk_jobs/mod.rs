@@ -122,7 +122,7 @@ fn balance(fixture: &Fixture) -> i64 {
 
 fn order(fixture: &Fixture, work: BulkWork) -> BulkStart {
     let view = fixture.view();
-    BulkStart { reason: "a mistake".into(), ..BulkStart::new(&view, work, view.header().index).unwrap() }
+    BulkStart { reason: "a mistake".into(), ..BulkStart::new(work, view.header().index) }
 }
 
 fn undo_of(selection: ChangeSelection) -> BulkWork {

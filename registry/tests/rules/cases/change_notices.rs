@@ -126,7 +126,7 @@ fn a_change_of_many_domains_sends_an_address_one_mail() {
 fn add_server_in_bulk(fixture: &Fixture, server: &str) {
     let portfolio = Portfolio { registrar: Some(RegistrarId(3)), tld: Some(name("test")), names: Vec::new() };
     let work = BulkWork::NameServer { portfolio, remove: None, add: Some(name(server)) };
-    let order = BulkStart::new(&fixture.view(), work, fixture.view().header().index).unwrap();
+    let order = BulkStart::new(work, fixture.view().header().index);
     let start = Command::BulkStart(Box::new(BulkStart { reason: "a move".into(), ..order }));
     let Reply::BulkStarted { number } = fixture.done(&operator().with_reason("test"), start) else {
         panic!("it has not started")

@@ -301,10 +301,7 @@ impl Theft {
         };
         let view = self.fixture.view();
         let work = BulkWork::Undo { selection, excluded: Vec::new() };
-        let order = BulkStart {
-            reason: "a hijack".into(),
-            ..BulkStart::new(&view, work, view.header().index).unwrap()
-        };
+        let order = BulkStart { reason: "a hijack".into(), ..BulkStart::new(work, view.header().index) };
         let Reply::BulkStarted { number } = self.fixture.done(&root, Command::BulkStart(Box::new(order)))
         else {
             panic!("the undo has not started")

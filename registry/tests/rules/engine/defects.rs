@@ -141,7 +141,7 @@ fn the_zone_and_queries_show_a_domain_without_its_missing_name_server() {
     let shown = info::info(&view, &cache, shop, found, visibility, info::HostsFilter::All).unwrap();
     assert_eq!(shown.hosts, [name(EXTERNAL)]);
 
-    // From level 5, the API's entity tag covers the name servers.
+    // The API's entity tag covers the name servers.
     fixture.operate(raise_level(NEWEST));
     let row = fixture.stored_domain("shop.example").row;
     let revision = Revision::new(&fixture.view(), ObjectKind::Domain, "shop.example", row).unwrap();

@@ -132,7 +132,7 @@ fn the_zones_of_a_tld_share_its_files_and_its_account() {
 }
 
 #[test]
-fn before_the_level_rises_zones_take_turns_and_each_log_closes_its_own_lines() {
+fn before_the_level_rises_each_log_closes_its_own_lines() {
     let fixture = in_claims(4);
     fixture.operate(account(ZONE));
     register_in(&fixture, &ALPHA, "a0", "example");
@@ -140,10 +140,8 @@ fn before_the_level_rises_zones_take_turns_and_each_log_closes_its_own_lines() {
     register_in(&fixture, &ALPHA, "a1", ZONE);
     assert_eq!(upload(&fixture, "example"), ["a0.example", "b0.example"]);
     answer(&fixture, "example", BETA_IANA_ID);
-    assert!(upload(&fixture, ZONE).is_empty());
     assert_eq!(upload(&fixture, "example"), ["a0.example"], "no newer line waits");
 
-    // A leader of the last release doesn't wait for other zones.
     fixture.advance(MINUTE_MS);
     fixture.done(&Actor::System, Command::LordnCreate(LordnCreate { queue: queue(ZONE) }));
     raise_to_newest(&fixture);

@@ -112,8 +112,8 @@ fn an_automatic_renewal_counts_after_45_days() {
 
 #[test]
 fn an_early_purge_is_a_lapse_in_the_month_of_the_expiry_and_in_no_report() {
-    for (level, deleted, lapses) in [(6, "2026-03-20", 0), (7, "2026-03-20", 1), (7, "2026-01-12", 0)] {
-        let fixture = Fixture::at_level(level);
+    for (deleted, lapses) in [("2026-03-20", 1), ("2026-01-12", 0)] {
+        let fixture = Fixture::new();
         register(&fixture, "2026-01-10", 1);
         go_to(&fixture, deleted);
         fixture.done(&ALPHA, delete("a.example"));
@@ -122,7 +122,7 @@ fn an_early_purge_is_a_lapse_in_the_month_of_the_expiry_and_in_no_report() {
         let view = fixture.view();
         let id = tld(&fixture).id;
         let sums = registry::reports::month_sums(&view, id, month("2027-01"), None).unwrap();
-        assert_eq!(sums.lapses(), lapses, "level {level}, {deleted}");
+        assert_eq!(sums.lapses(), lapses, "{deleted}");
         assert!(registry::reports::month_figures(&view, id, month("2027-01")).unwrap().is_empty());
     }
 }

@@ -14,7 +14,7 @@ use registry::{
 const FROM_BILLING_SYSTEM: &str = "Hk2!IFF9o6+ymYzf";
 
 fn code(text: &str) -> NewAuthInfo {
-    NewAuthInfo::new(&keys(), 3, [1; 16], text).unwrap()
+    NewAuthInfo::new(&keys(), [1; 16], text).unwrap()
 }
 
 fn bits(text: &str) -> u8 {
@@ -151,7 +151,7 @@ fn contacts_follow_the_strictest_tld_that_takes_contacts() {
     // `example` is still "legacy", but takes no contacts
     require(&fixture, "test", MinStrength::DEFAULT, false);
     assert_eq!(dropped(fixture.done(&ALPHA, new("c-1"))), None);
-    let policy = Policy { icann: true, data: DataModel::Registrar, ..Policy::for_new_tld(3) };
+    let policy = Policy { icann: true, data: DataModel::Registrar, ..Policy::for_new_tld() };
     fixture.operate(create_tld(TldCreate { name: "shop".into(), roid_suffix: "SHOP".into(), policy }));
     let needed = MinStrength::RFC_9154;
     assert_eq!(dropped(fixture.done(&ALPHA, new("c-2"))), Some(needed));
@@ -174,22 +174,14 @@ fn a_contact_that_outlasts_its_tlds_takes_no_weak_code() {
 }
 
 #[test]
-fn the_estimate_and_the_new_defaults_wait_for_the_upgrade() {
+fn the_estimate_needs_its_level_and_an_earlier_rating_does_not() {
     let fixture = Fixture::at_level(1);
     let refusal = |command| {
         feature_level::refusal_for(&fixture.view(), &fixture.request(&operator(), command)).unwrap()
     };
-    let new_tld = |level| {
-        create_tld(TldCreate {
-            name: "shop".into(),
-            roid_suffix: "SHOP".into(),
-            policy: Policy::for_new_tld(level),
-        })
-    };
     let too_early = Some(Refusal::LevelNeeded { needed: 3, level: 1 });
-    assert_eq!([1, 2, 3].map(|level| refusal(new_tld(level))), [None, None, too_early.clone()]);
     assert_eq!(refusal(register("a.example", "a")), too_early);
-    let authinfo = NewAuthInfo::new(&keys(), 2, [1; 16], FROM_BILLING_SYSTEM).unwrap();
+    let authinfo = NewAuthInfo::for_import(&keys(), [1; 16], FROM_BILLING_SYSTEM).unwrap();
     let command = create(DomainCreate { authinfo, ..domain("a.example") });
     assert_eq!(refusal(command.clone()), None);
     let outcome = fixture.run(&ALPHA, command);

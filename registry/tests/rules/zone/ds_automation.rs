@@ -371,7 +371,6 @@ fn new_findings_and_notices_wait_for_the_upgrade() {
     assert_eq!(request(&fixture, &[2], 100), "changed");
     set_manually(&fixture, &[]);
     let findings = vec![FindingKind::CdsUnknownAlgorithm.about("16")];
-    assert_eq!(target(&fixture).report(&findings, fixture.now()), None);
     let command = report(CheckedDomain { name: name(NAME), row: target(&fixture).row, findings });
     assert!(
         feature_level::refusal_for(&fixture.view(), &fixture.request(&Actor::System, command))

@@ -36,10 +36,10 @@ impl PolicyExample {
         Vec::from_iter(self.text().lines().map_while(|line| line.strip_prefix("# "))).join("\n")
     }
 
-    /// Its policy for a new TLD at this feature level.
-    pub fn policy(self, level: u8) -> Policy {
+    /// Its policy for a new TLD.
+    pub fn policy(self) -> Policy {
         let mut file = read_policy(&format!("zone = \"example\"\n{}", self.text()));
-        file.fill_in(&Policy::for_new_tld(level));
+        file.fill_in(&Policy::for_new_tld());
         file.policy
     }
 }

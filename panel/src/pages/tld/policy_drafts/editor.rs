@@ -12,7 +12,6 @@ use crate::{
 use operations::{ApplyDraft, Mutation, ReplacePolicy, SaveDraft};
 use registry::{
     DomainName, Outcome, Reply as RegistryReply,
-    engine::feature_level,
     tld::{self, DraftKey, KEYS, Policy, PolicyDraft},
 };
 
@@ -76,7 +75,7 @@ impl DraftTld {
             return Ok(DraftTld { name, policy: tld.policy, roid_suffix: None });
         }
         let roid_suffix = Some(value_of(keys, DraftKey::ROID_SUFFIX).ok_or(PageError::NotFound)?);
-        Ok(DraftTld { name, policy: Policy::for_new_tld(feature_level::current(&ctx.view)?), roid_suffix })
+        Ok(DraftTld { name, policy: Policy::for_new_tld(), roid_suffix })
     }
 
     /// A draft's keys, with what colleagues have since changed in other parts of them. Conflicting keys stay as they are.

@@ -125,7 +125,7 @@ impl NewContact {
 
         let repository = call.cache().repository(view)?;
         let prepared = PreparedContact::new(&call.services().keys, &repository, id, call.random(), &data)?;
-        let authinfo = call.hash_auth_info(view, self.auth_info.as_deref().unwrap_or_default())?;
+        let authinfo = call.hash_auth_info(self.auth_info.as_deref().unwrap_or_default())?;
         let proofs =
             self.evidence.iter().map(|evidence| evidence.seal(call, id)).collect::<Result<_, _>>()?;
         Ok(Command::ContactCreate(Box::new(ContactCreate {
@@ -152,11 +152,7 @@ impl ContactPatch {
             rem: statuses.rem,
             // Equal data is written too. Otherwise a token that may not read it could test guesses.
             data: (!self.data.is_empty()).then(|| self.merged(call, view, &old.contact)).transpose()?,
-            authinfo: self
-                .auth_info
-                .replacement()
-                .map(|secret| call.hash_auth_info(view, &secret))
-                .transpose()?,
+            authinfo: self.auth_info.replacement().map(|secret| call.hash_auth_info(&secret)).transpose()?,
             proofs: self
                 .evidence
                 .iter()

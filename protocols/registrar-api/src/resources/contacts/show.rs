@@ -72,7 +72,7 @@ pub(super) fn render(call: &Call, view: &View, handle: &str) -> Answer<Contact> 
         transferred_at: stored.transferred.map(Time),
         warning: None,
     };
-    let mut success = Success::object(view, body, stored.row, stored.sponsor)?;
+    let mut success = Success::object(body, stored.row, stored.sponsor)?;
     if let Some(data) = data {
         call.connection.record_view(&call.caller, call.route, &stored.handle);
         success.body.data = Some(PersonalData::new(&data));

@@ -124,7 +124,7 @@ impl NewDomain {
             name_servers: name_servers(call, view, &self.name.0, with_glue(&self.name_servers, &self.glue)?)?,
             registrant: self.registrant.as_ref().map(|id| id.0.clone()),
             contacts: contact_links(&self.contacts, &[]),
-            authinfo: call.hash_auth_info(view, self.auth_info.as_deref().unwrap_or_default())?,
+            authinfo: call.hash_auth_info(self.auth_info.as_deref().unwrap_or_default())?,
             secdns,
             sponsor: None,
             options: CreateOptions {

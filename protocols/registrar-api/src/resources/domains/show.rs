@@ -132,7 +132,7 @@ pub(super) fn render(call: &Call, view: &View, name: &str, hosts: HostsFilter) -
         warning: None,
         cost: Cost::default(),
     };
-    let mut success = Success::object(view, body, domain.row, domain.sponsor)?;
+    let mut success = Success::object(body, domain.row, domain.sponsor)?;
     success.body.cost = call.cost();
     Ok(success)
 }

@@ -146,11 +146,7 @@ impl DomainPatch {
             },
             registrant: registrant
                 .filter(|id| !id.eq_ignore_ascii_case(old.registrant.as_deref().unwrap_or_default())),
-            authinfo: self
-                .auth_info
-                .replacement()
-                .map(|secret| call.hash_auth_info(view, &secret))
-                .transpose()?,
+            authinfo: self.auth_info.replacement().map(|secret| call.hash_auth_info(&secret)).transpose()?,
             secdns: self.dnssec_update(&old)?,
             ..DomainUpdate::default()
         };

@@ -181,8 +181,9 @@ impl Driver {
             waives_fees: true,
             reason: "a mistake".into(),
             excluded_names: NAMES.into_iter().filter(|other| *other != text).map(String::from).collect(),
-            ..BulkStart::new(&view, BulkWork::Undo { selection, excluded: Vec::new() }, view.header().index)
-                .unwrap()
+            is_converging: self.level >= 6,
+            repeats_undone: self.level >= 7,
+            ..BulkStart::new(BulkWork::Undo { selection, excluded: Vec::new() }, view.header().index)
         };
 
         let outcome = fixture.run(&staff(), Command::BulkStart(Box::new(order)));
