@@ -1,14 +1,18 @@
 //! The leader seals the webhook URLs that 0.4.0 stored in clear.
 
-use super::released_data;
+use registry::{
+    engine::tables::{self, WEBHOOK},
+    webhook::{self, Webhook},
+};
 use serde_json::{Value, json};
 use std::{
     io::{self, BufRead, BufReader, Read, Write},
     net::{TcpListener, TcpStream},
-    sync::mpsc,
+    sync::{Arc, mpsc},
     thread,
 };
-use tests::{admin_cli::admin, api_client::ApiClient};
+use storage::{DirDisk, Store, StoreOptions};
+use tests::{admin_cli::admin, api_client::ApiClient, test_cluster::TestCluster};
 
 /// Answers a request, and returns its first line.
 fn receive(stream: &TcpStream) -> io::Result<String> {
@@ -23,6 +27,20 @@ fn receive(stream: &TcpStream) -> io::Result<String> {
     Ok(head.into_iter().next().unwrap_or_default())
 }
 
+/// Gives the only endpoint of a stopped node the row that 0.4.0 wrote.
+fn store_in_clear(registry: &TestCluster, url: &str) {
+    let disk = Arc::new(DirDisk::open(registry.data_dir.join("node-1/main")).unwrap());
+    let store = Store::open(disk, tables::ALL, StoreOptions::default()).unwrap();
+    let old = webhook::all(&store.view()).unwrap().remove(0);
+    let new = Webhook { url: url.into(), sealed_url: None, ..old.clone() };
+
+    let mut batch = store.begin();
+    batch.replace(&WEBHOOK, &(old.registrar, old.id), &old, &new).unwrap();
+    let header = batch.header().clone();
+    batch.commit(header.index, header.meta);
+    raft::flush_store(&store).unwrap();
+}
+
 #[test]
 fn a_stored_webhook_url_is_sealed_and_still_called_whole() {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
@@ -34,14 +52,15 @@ fn a_stored_webhook_url_is_sealed_and_still_called_whole() {
         }
     });
 
-    let _lock = released_data::lock();
-    let registry = released_data::release("0.4.0");
+    let mut registry = TestCluster::start(1, 0);
     let api = ApiClient::new(&registry, 1, "alpha");
     let created = api.send("POST /webhooks", &json!({ "url": url, "event_types": ["domain.created"] }));
     assert_eq!(created.status, 201, "{created:?}");
     let id = created.body["id"].as_str().unwrap();
 
-    admin(&registry, "cluster upgrade --yes");
+    assert!(registry.stop());
+    store_in_clear(&registry, &url);
+    registry.restart(1, 0);
     registry.wait_until("the URL is sealed", || {
         admin(&registry, "journal --command webhook_seal_url").contains(id)
     });
