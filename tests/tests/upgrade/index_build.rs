@@ -29,7 +29,7 @@ fn has_indexes(registry: &TestCluster, node: u64) -> bool {
 }
 
 #[test]
-fn indexes_are_complete_after_writes_transfers_and_a_killed_leader() {
+fn indexes_are_built_under_writes_transfers_and_a_killed_leader() {
     let _lock = released_data::lock();
     let mut registry = released_data::release("0.4.0");
     let leader = registry.leader();
