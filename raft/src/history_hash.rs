@@ -1,12 +1,12 @@
 //! Identifies a history. An index doesn't, and nor does a log ID: a copy of a machine writes other entries under both.
 
-use registry::{Command, Feature, StampedRequest};
+use registry::{Command, StampedRequest, engine::feature_level::HISTORY_IDENTITY_SINCE};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use storage::codec;
 use twox_hash::XxHash3_128;
 
-/// The sum of the hashes of all entries since the one that turned [`Feature::HistoryIdentity`] on. Two nodes with the
+/// The sum of the hashes of all entries since the one that reached [`HISTORY_IDENTITY_SINCE`]. Two nodes with the
 /// same value at an index have applied the same entries up to it. It detects accidents, not forgery.
 ///
 /// A sum can be taken apart again. So a node stores only its last value, and gets earlier ones from its log.
@@ -47,7 +47,7 @@ impl HistoryHash {
 
     /// Whether this command gives a history its identity.
     pub fn begins_with(stamped: &StampedRequest) -> bool {
-        matches!(&stamped.request.command, Command::LevelRaise(raise) if Feature::HistoryIdentity.is_on_at(raise.to))
+        matches!(&stamped.request.command, Command::LevelRaise(raise) if raise.to >= HISTORY_IDENTITY_SINCE)
     }
 
     fn value(self) -> u64 {

@@ -54,7 +54,7 @@ fn planted_comparisons_are_found() {
     ] {
         assert!(pattern.is_match(planted), "{planted}");
     }
-    for allowed in ["Feature::StagedLists.is_on_at(level)", "level > readable()", "storage::Since::<3>"] {
+    for allowed in ["Feature::StatusCauses.is_on_at(level)", "level > readable()", "storage::Since::<3>"] {
         assert!(!pattern.is_match(allowed), "{allowed}");
     }
 }

@@ -37,7 +37,7 @@ impl BackupError {
             "{location} has another history than this node, because a machine was copied or rolled back, and below \
              feature level {} it can hold only one. Stop any copy. Then raise the level with `cluster upgrade`, or set \
              `to` in [backup] to an empty location",
-            registry::Feature::HistoryIdentity.level()
+            registry::engine::feature_level::HISTORY_IDENTITY_SINCE
         ))
     }
 

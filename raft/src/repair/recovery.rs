@@ -10,7 +10,7 @@ use crate::{
     },
     type_config::{Leader, LogId, Membership, NodeInfo, RaftRole, Vote},
 };
-use registry::Feature;
+use registry::engine::feature_level;
 use std::{
     collections::{BTreeMap, BTreeSet},
     io,
@@ -56,7 +56,7 @@ pub fn bootstrap_from_copy(
     let incarnation = incarnation_of(id)?;
 
     // The new cluster has a history of its own. Its log lacks the entry that would begin the hash.
-    let has_identity = Feature::HistoryIdentity.is_on(&store.view())?;
+    let has_identity = feature_level::current(&store.view())? >= feature_level::HISTORY_IDENTITY_SINCE;
     let history =
         if has_identity { HistoryHash::new(incarnation_of(first)? as u64 | 1) } else { HistoryHash::NONE };
 

@@ -103,7 +103,7 @@ pub fn last_code(db: &impl Read, user: &str) -> Result<Option<u64>, StorageError
     db.get(&USER_LAST_TOTP, &user.to_owned())
 }
 
-/// When a user last signed in to the control panel. Before [`Feature::LastSignIn`], only their sessions tell.
+/// When a user last signed in to the control panel. Before `Feature::LastSignIn`, only their sessions tell.
 pub fn last_sign_in(db: &impl Read, user: &str) -> Result<Option<Timestamp>, StorageError> {
     if let Some(at_ms) = db.get(&USER_LAST_SIGN_IN, &user.to_owned())? {
         return Ok(Some(Timestamp(at_ms.cast_signed())));

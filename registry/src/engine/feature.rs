@@ -1,33 +1,25 @@
-//! What each feature level changes in existing behaviour. Code asks for a [`Feature`], never for a number.
+//! What each feature level changes in the rules, which replay old logs as they first ran. A rule asks for a [`Feature`],
+//! never for a number. Servers, jobs and pages never run at an old level, so they can't ask.
 //!
 //! New commands and policy keys have their level in their own tables, and new fields in [`storage::Since`].
 
 use crate::engine::feature_level;
 use storage::{Read, StorageError};
 
-/// Name, level, and the sentence in `docs/reference/feature-levels.md`.
+/// Name, level, and what changes.
 macro_rules! features {
     ($($name:ident = $level:expr, $description:literal;)*) => {
         /// A change of behaviour that begins at a feature level. It is never stored, so names and order can change.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-        pub enum Feature {
+        pub(crate) enum Feature {
             $(#[doc = $description] $name,)*
         }
 
         impl Feature {
-            pub const ALL: &[Feature] = &[$(Feature::$name,)*];
-
             /// The level that turns it on.
             pub const fn level(self) -> u8 {
                 match self {
                     $(Feature::$name => $level,)*
-                }
-            }
-
-            /// What changes, for operators.
-            pub const fn description(self) -> &'static str {
-                match self {
-                    $(Feature::$name => $description,)*
                 }
             }
         }
@@ -71,11 +63,6 @@ features! {
     IgnoredTransferPeriod = 3, "Where transfers can't add years, a requested period of one year is ignored.";
     UrgentDnssecUpdates = 3, "A DNSSEC update with `urgent` is accepted.";
     FreeCommandsNeedNoFee = 3, "A command that costs nothing doesn't have to state its fee.";
-    CreateKeepsCltrid = 3,
-        "A create carries its clTRID, which the poll message about a pending create repeats.";
-    AuthInfoEstimate = 3, "The strength of an authInfo is estimated in bits. New TLDs require 50.";
-    CopyContactsByDefault = 3, "New TLDs have `transfer_contacts = \"copy\"`.";
-    StagedLists = 3, "A plan can change more premium and reserved names than fit into one command.";
     ApprovalByEffect = 3,
         "Four-eyes approval depends on a command's effect, such as the total of its manual ledger entries.";
     ApprovalForTldChanges = 3,
@@ -91,11 +78,8 @@ features! {
     DisclosureNeedsApprover = 3,
         "A disclosure that needs two users can be proposed only if another user can approve it.";
     FinanceSetsBillingProfile = 3, "The role `finance` can set a registrar's billing profile.";
-    PasswordChangeKeepsSession = 3,
-        "Users stay signed in to the control panel when they change their password.";
     StatusCauses = 3,
         "Staff can't remove a server status that a case, a registry lock or another cause still holds.";
-    AbuseFeeds = 3, "The configured abuse feeds are read.";
     ErasableContactHistory = 3,
         "A contact's former data is stored outside the journal, where it can be erased.";
     SkipEmptyMonths = 3, "A month with nothing to invoice is closed without invoice data.";
@@ -103,7 +87,6 @@ features! {
     SellerPaymentChecks = 3,
         "The seller's bank accounts are validated, and its details must be valid in XML.";
     PaymentIndex = 3, "Payments are indexed by time, for the import of bank statements.";
-    MonthlyFigures = 3, "The figures for the monthly reports are counted.";
     ImportedContactRoids = 3, "Imported contacts are indexed by their original ROID.";
     ImportMatchesContactsByData = 3,
         "An import recognizes an existing contact by its sponsor and data if the files lack its ROID or \
@@ -116,8 +99,6 @@ features! {
     ImportRestartsPeriods = 3,
         "An imported domain that is deleted or expired gets a full redemption or hold period if the files \
          don't say when it ends.";
-    StateFileBlocks = storage::codec::BLOCKS_SINCE,
-        "Each node converts its state file to a smaller and faster format.";
 
     ValueLimits = 4,
         "A registrar's new values and new ROID suffixes must be valid in a deposit, such as a postal code of at most \
@@ -125,23 +106,15 @@ features! {
     SavedHostsPurgedInOrder = 4,
         "After downtime, a redirected domain loses a purged name server that was saved for the rollback \
          before any later change, so its registrar gets the same poll messages as without downtime.";
-    ImportProgress = 4, "An import records its steps, and an interrupted one can't be finished.";
     WholeZoneAfterImport = 4, "A published zone gets all names of an import under one new serial.";
     PolicyChangeRechecksZone = 4, "A zone that is held because of its policy is checked again when that changes.";
     ApprovalIgnoresOwnWrites = 4,
         "A command that changes an object twice can be approved, such as `tld create --adopt-hosts` or an import that \
          replaces another.";
-    RememberedBankColumns = 4, "The columns that staff choose for a bank's CSV files are remembered.";
-    PendingPaymentsWait = 4, "A payment that is not booked waits for staff instead of being skipped. Its booking replaces it.";
-    DuplicatesAcrossFormats = 4,
-        "A payment that resembles one of a nearby day, or of another file in its archive, is listed as a possible \
-         duplicate instead of as unassigned.";
     ApproversMailed = 4, "Staff who can approve a request get a mail about it.";
     RestoreReportIndex = 4, "Restores that wait for their report are indexed, for the registrar's inbox.";
     TmdbAccounts = 4, "A TLD can have an account at the Trademark Clearinghouse.";
     ContactTransferIndex = 4, "Pending transfers of contacts are indexed, for the registrar's inbox.";
-    LinksPerMailbox = 4, "One mailbox gets at most `mails_a_day` invitations and address confirmations a day.";
-    AuthInfoResetByDefault = 4, "New TLDs have `authinfo_reset = true`.";
     StaffMeasures = 4,
         "Staff's `lock`, `hold` and `update --add` each hold their own statuses, and can't lift those of the others.";
     DsAutomationPractice = 4,
@@ -151,7 +124,6 @@ features! {
         "After downtime, a domain whose purge is overdue no longer protects its hosts and registrant from changes.";
     PatternCauseNotStored = 4,
         "The refusal of an invalid regular expression names only its key. `tld plan` still shows what is wrong with it.";
-    LaunchPhases = 4, "A phase can have a `kind`, which brings signed marks, claims notices or applications.";
 
     PurgeUnlinksHosts = 5,
         "A rejected or expired pending create takes its hosts out of the domains that use them. An import refuses a \
@@ -162,8 +134,6 @@ features! {
     FailedCdsQueries = 5,
         "A name server that fails only CDS or CDNSKEY queries gets the finding `cds_query_failed`, instead of `lame` \
          or `no_response`.";
-    SealedWebhookUrls = 5,
-        "The path and the query of a webhook's URL are encrypted. The leader encrypts those that are stored.";
     WebhookAttemptsLeaveNoRow = 5, "Attempts to deliver a webhook add no row to the journal.";
     OnlyDeadWebhooksDisabled = 5, "A failed last retry doesn't disable an endpoint that takes other events.";
     ApplicationSecrecy = 5,
@@ -181,10 +151,6 @@ features! {
     LordnRepeats = 5, "The other lines of a rejected LORDN file are sent again at once, also if newer lines wait.";
     LordnZones = 5, "The zones of a TLD, such as `example` and `co.example`, share their LORDN files and one account.";
     LostRegistrantReplaced = 5, "A domain whose registrant is missing, as `data check` reports it, can be given another.";
-    CompressedBackups = 5, "Full backups are compressed. Earlier versions can't restore them.";
-    EntityTagsCoverBodies = 5,
-        "An `ETag` of the registrars' API changes with everything in the body, and `If-None-Match` works. Earlier tags no \
-         longer match.";
     GlueCreatesHosts = 5, "In a TLD with host objects, `glue` in the registrars' API creates the hosts with their domain.";
     CorrectedStatements = 5,
         "`billing accept` posts the waiting payments of a bank statement that doesn't add up. A corrected file posts \
@@ -196,8 +162,6 @@ features! {
     MassChangeAlarm = 5,
         "Staff and the registrar are told when it redirects or removes unusually many delegations in an hour.";
     HostEnds = 5, "Histories tell deleted hosts apart that had the same last name.";
-    BulkActionNumbers = 5, "The journal's rows of a bulk action have its number, which selects them.";
-    ApprovalSummaries = 5, "A decided approval keeps a summary of what was requested.";
     RemovalsWithheldBySource = 5,
         "Mass removals no longer stop a whole zone. Only those of their sources are withheld, and staff have their own \
          allowance.";
@@ -234,7 +198,6 @@ features! {
     NewTldDrafts = 6, "A draft can describe a TLD that doesn't exist yet.";
     BouncePermission = 6, "The permission `mail.bounce` and the role `bounces` exist.";
     WithheldRemovalNotices = 6, "A registrar gets a poll message when its removals are withheld, and when they are released.";
-    InnerTldPauses = 7, "A pause of a TLD can include the TLDs inside it.";
     MlDsaAlgorithm = 7, "DS records and keys can have the DNSSEC algorithm 18, ML-DSA-44.";
 
     TimeToRenew = 7,
@@ -251,14 +214,10 @@ features! {
     RestoresUnderAnyPrices = 7,
         "Without a redemption period, a restore that has no price is free. Staff's restore buys its years one by one if \
          their period isn't sold.";
-    RepeatedUndo = 7,
-        "A new undo takes changes back again that came back because their undo was undone.";
     AuthInfoEndsWithAddress = 7,
         "A new authInfo from the registrant's page ends when the registrant or its e-mail address changes.";
     LiveVariantsWait = 7,
         "Where transfers wait for an answer, a deleted domain can't be transferred while it has a variant that isn't deleted.";
-    DecisionsNameTheirCreate = 7,
-        "A decision about a pending create carries its ID, so it never reaches a later create of the same name.";
     TimelyLossWarnings = 7,
         "A registrant is also warned at the expiry of a domain that stays in the zone. A waiting warning follows a new address.";
     ImportKeepsExpiredStages = 7,
@@ -277,13 +236,7 @@ features! {
     SecretReplacementTimes = 8,
         "A requester's token and a destination's credentials note when they were replaced, which tells who knows them.";
 
-    RemovalsSeeEachOther = 8,
-        "The removal of a voter is checked again if another voter was removed meanwhile. Its request for approval is then \
-         outdated.";
     LastSignIn = 8, "The time of a user's last sign-in is kept after the session ends.";
-    HistoryIdentity = 8,
-        "Backups and the archived log say which history they continue, so a copied or rolled-back machine can't mix \
-         them. Earlier releases can't restore them.";
     WritesCarryCredentials = 8,
         "A write is refused if its session, certificate or network has ended when it is applied. A freeze or a suspension \
          ends EPP sessions for good, also on a node that was cut off meanwhile.";
@@ -293,8 +246,6 @@ features! {
     AuthInfoChecksVariants = 8,
         "The registrant's page gives no authInfo for a domain whose variant is disputed, is locked by the registry, or has \
          a new registrant.";
-    RetirementResendsLinks = 8,
-        "When a key is retired, the links that still need an answer are mailed again.";
     AllAdvancesCredited = 8,
         "A negative payment credits all advance invoices that it takes back, not only the newest 100.";
 
@@ -307,12 +258,6 @@ features! {
     StaffEndLocks = 9,
         "Staff can end a registry lock without its contacts. A lock notes who named its contacts, which tells who may \
          read their mail.";
-    ApprovalForDelegations = 9,
-        "`approval settings --delegations` gives all domains the protection of a registry lock against a case's redirect, and \
-         against the rename of another registrar's host.";
-    WrongCodeLimit = 9,
-        "Wrong codes after a right password are counted for the whole cluster. After 20 in a row, the user is told, and \
-         codes are refused until the password changes.";
     ChangeNotices = 9,
         "Lock contacts get a mail when their domain changes, or staff end its lock. So do registrants in a TLD with \
          `change_notices`.";
@@ -323,18 +268,12 @@ features! {
     JointApprovals = 9,
         "A grant that a joint approval of an earlier release has wrapped counts as the command that it approves. For rows that \
          are stored already, histories, the journal and undo take the author from the request, as long as that is kept.";
-    ApprovalTitles = 9,
-        "A decided request keeps what its title needs, such as an amount or a new registrar.";
-    HostsWithTheirDomain = 9,
-        "A create or an update of a domain by staff can bring its new name servers, so that one approval covers both.";
     PaymentDays = 9,
         "A payment keeps the day on which the money arrived. Its advance invoice has that day's tax rate, and states the day.";
     RepaymentsCreditAdvances = 9,
         "A negative payment credits advance invoices as they were issued, even if the registrar is now taxed differently. \
          It spares those that the balance covers, and its reversal issues the others again.";
     StatedExchangeRates = 9, "An invoice that states its tax in the tax currency also states the exchange rate.";
-    ReverseChargeExchangeRates = 9,
-        "An invoice with reverse charge that is not in the tax currency waits for an exchange rate, which the sales list needs.";
     CountsLeaveNoRow = 9, "The commands that only count queries, usage and monthly figures add no row to the journal.";
     TldDeletionSaysToWait = 9, "If only its published zone keeps a TLD from being deleted, the refusal says to wait.";
 }

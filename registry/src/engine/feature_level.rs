@@ -4,7 +4,7 @@
 //! runs that release and the operator raises the level. So no node meets a log entry that it can't read. The level never
 //! falls. A release reads all earlier levels. A new cluster begins at the newest one.
 //!
-//! A rule that behaves differently from a later level on asks for its [`Feature`].
+//! A rule that behaves differently from a later level on asks for its `Feature`.
 
 use crate::{
     billing::Purchase,
@@ -27,6 +27,10 @@ use std::sync::OnceLock;
 use storage::{Read, StorageError, codec};
 
 pub use storage::codec::{FIRST, NEWEST, readable};
+
+/// The raise to this level gives a history its identity. From then on, backups and the archived log say which history
+/// they continue, so a copied or rolled-back machine can't mix them.
+pub const HISTORY_IDENTITY_SINCE: u8 = 8;
 
 /// The level that a command needs, including the command that it wraps. Later fields add theirs with
 /// [`storage::Since`]. Sealed data and new variants of an enum inside a command can't, so they need an arm here.

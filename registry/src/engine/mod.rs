@@ -8,7 +8,7 @@ pub mod conditional;
 pub mod defect;
 pub mod event;
 pub mod exposure;
-pub mod feature;
+pub(crate) mod feature;
 pub mod feature_level;
 pub mod idempotency_key;
 pub(crate) mod implicit_hosts;

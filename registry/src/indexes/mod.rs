@@ -1,7 +1,7 @@
 //! The indexes and sums with which no rule, sum or list of a registrar depends on the size of the registry.
 //!
 //! Each row of a source table has a set of entries in them. Whoever writes such a row calls this module, which replaces
-//! the entries. The indexes begin at [`crate::Feature::SizeIndexes`], and [`IndexBuild`] adds the rows that existed
+//! the entries. The indexes begin at `Feature::SizeIndexes`, and [`IndexBuild`] adds the rows that existed
 //! before. Readers use them only once [`has_objects`] or [`has_journal`] says that they are complete.
 
 /// Declares a struct that is a key: it sorts by its fields, in their order.

@@ -191,7 +191,7 @@ impl ApplicationRef {
         self.id.parse().map_or(Ok(None), |id| by_id(db, id))
     }
 
-    /// Checks the name before the sponsor, as rules do before [`Feature::ApplicationSecrecy`].
+    /// Checks the name before the sponsor, as rules do before `Feature::ApplicationSecrecy`.
     fn load_by_name(&self, db: &impl Read, by: &Actor, name: &str) -> Result<Application, RuleError> {
         let wanted = parse_registrable(db, name)?;
         let about = CommandField::Object;

@@ -18,7 +18,7 @@ pub struct Pattern {
     compiled: OnceLock<Result<Regex, PatternError>>,
 }
 
-/// Why a text is not a pattern. Without [`crate::Feature::PatternCauseNotStored`], the text is stored in the journal:
+/// Why a text is not a pattern. Without `Feature::PatternCauseNotStored`, the text is stored in the journal:
 /// never reword it.
 #[derive(Clone, Debug, thiserror::Error)]
 pub enum PatternError {

@@ -27,7 +27,7 @@ use std::{
 };
 use storage::{Read, Record, StorageError};
 
-/// What the guard remembers of a zone. It is empty before [`Feature::RemovalsWithheldBySource`].
+/// What the guard remembers of a zone. It is empty before `Feature::RemovalsWithheldBySource`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RemovalGuard {
     /// How many removals of each source are withheld; never 0.

@@ -8,7 +8,6 @@ mod admin_api;
 mod cli;
 mod cluster_toml;
 mod credentials;
-mod feature_levels;
 mod limits;
 mod metrics;
 mod permissions;

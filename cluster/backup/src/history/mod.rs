@@ -5,7 +5,8 @@
 //!              └───────      the copy, which writes other entries under the same indexes
 //! ```
 //! The name of each log file has the [`HistoryPoint`] that it continues, and the one at which it ends. A backup's has
-//! its own. *Legacy* files are those from before [`registry::Feature::HistoryIdentity`]. They count as one history.
+//! its own. *Legacy* files are those from before level
+//! [`registry::engine::feature_level::HISTORY_IDENTITY_SINCE`]. They count as one history.
 
 mod choice;
 mod discontinuity;

@@ -227,7 +227,7 @@ pub fn host_name_before(view: &View, id: HostId, key: JournalKey) -> Result<Opti
 }
 
 /// The host that had this number, if it was deleted in the row `since` or later. `None` also if it ended before
-/// [`crate::Feature::HostEnds`], and another host has ended with the same name since.
+/// `Feature::HostEnds`, and another host has ended with the same name since.
 pub(crate) fn deleted_host(
     view: &View,
     id: HostId,

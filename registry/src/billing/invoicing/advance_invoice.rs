@@ -31,7 +31,7 @@ use storage::{Read, Record, StorageError};
 
 /// How many other advance invoices one reversed or returned payment can credit. A bank statement issues as many.
 const CREDITED_MAX: usize = 2_000;
-/// Without [`Feature::AllAdvancesCredited`], the advance invoices beyond this number keep their tax.
+/// Without `Feature::AllAdvancesCredited`, the advance invoices beyond this number keep their tax.
 const LEGACY_CREDITED_MAX: usize = 100;
 
 /// What no monthly invoice has deducted yet.

@@ -1,5 +1,5 @@
 //! The Clearinghouse knows only real TLDs, while `co.example` is a TLD of its own here. So the zones of a real TLD keep their
-//! own lines, but share its address, its pauses and its creation times. From [`Feature::LordnZones`] on, they also share
+//! own lines, but share its address, its pauses and its creation times. From `Feature::LordnZones` on, they also share
 //! their files and their account. A file is stored in the queue for which it was created.
 
 use super::{LordnFile, LordnQueue, QueuedLine};

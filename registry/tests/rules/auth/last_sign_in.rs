@@ -2,13 +2,13 @@
 
 use crate::fixture::*;
 use registry::{
-    Command, Feature,
+    Command,
     auth::{self, Role, SessionBegin, SessionEnd, UserAdd},
 };
 
 #[test]
 fn the_last_sign_in_outlasts_its_session() {
-    let since = Feature::LastSignIn.level();
+    let since = 8;
     for level in [since - 1, since] {
         let fixture = Fixture::at_level(level);
         fixture.operate(Command::UserAdd(Box::new(UserAdd {

@@ -21,7 +21,7 @@ use proptest::{
     test_runner::{Config, RngAlgorithm, TestRng, TestRunner},
 };
 use registry::{
-    CommandKind, DomainName, Feature, HostId, Outcome, RegistrarId, Reply, Timestamp,
+    CommandKind, DomainName, HostId, Outcome, RegistrarId, Reply, Timestamp,
     audit::selection::ChangeSelection,
     auth::{
         self, Role, UserAdd,
@@ -30,7 +30,7 @@ use registry::{
     bulk::{BulkStart, BulkWork},
     contact::{self, ContactData},
     engine::{
-        feature_level::NEWEST,
+        feature_level::{self, NEWEST},
         tables::{CONTACT, DOMAIN_CASE},
     },
     host::{self, HostUpdate},
@@ -250,17 +250,19 @@ impl Theft {
                 domain,
                 self.rng.choose(&[LockAction::Override { request: waiting }, LockAction::Cancel]).clone(),
             ),
-            21 if Feature::StaffEndLocks.is_on(&self.fixture.view()).unwrap() => {
-                lock_act(domain, LockAction::End)
-            }
+            21 if self.can_end_locks() => lock_act(domain, LockAction::End),
             22 => suspend_user(self.rng.choose::<&str>(&["ada", "bob"])),
             _ => set_approval(Some(false), Some(false)),
         }
     }
 
+    fn can_end_locks(&self) -> bool {
+        feature_level::current(&self.fixture.view()).unwrap() >= 9
+    }
+
     /// Two administrators end a lock, and the thief does what he can between their steps.
     fn end_lock(&mut self, domain: &str) {
-        let end = if Feature::StaffEndLocks.is_on(&self.fixture.view()).unwrap() {
+        let end = if self.can_end_locks() {
             lock_act(domain, LockAction::End)
         } else {
             self.fixture.run(&staff("bob"), lock_act(domain, LockAction::Cancel));

@@ -3,7 +3,7 @@
 use crate::fixture::*;
 use proptest::prelude::*;
 use registry::{
-    Feature, Refusal,
+    Refusal,
     registrar::{RegistrarUpdate, by_handle},
     tld::DataModel,
     types::value_limits::{ValueField, ValueLimit},
@@ -11,7 +11,7 @@ use registry::{
 
 #[test]
 fn only_new_values_are_checked_and_only_from_their_level() {
-    let level = Feature::ValueLimits.level();
+    let level = 4;
     let fixture = Fixture::at_level(level - 1);
     let alpha = || RegistrarUpdate { handle: "alpha".into(), ..Default::default() };
     let set_url = |url: &str| update_registrar(RegistrarUpdate { url: Some(Some(url.into())), ..alpha() });

@@ -13,11 +13,11 @@ use object_store::{
 };
 use raft::LoggedEntry;
 use registry::{
-    Actor, Command, Feature, Request, StampedRequest, SvTrid, Timestamp,
+    Actor, Command, Request, StampedRequest, SvTrid, Timestamp,
     cluster::node::{NodeAllocate, NodeRole},
     engine::{
         apply::{CommittedEntry, apply_batch},
-        feature_level::LevelRaise,
+        feature_level::{HISTORY_IDENTITY_SINCE, LevelRaise},
         tables,
     },
     repository::{RepositoryCreate, restore_hold::RestoreHold},
@@ -200,7 +200,7 @@ impl Machine {
             documentation_addresses: true,
             still_clock: false,
         };
-        let raise = LevelRaise { to: Feature::HistoryIdentity.level() - 1 };
+        let raise = LevelRaise { to: HISTORY_IDENTITY_SINCE - 1 };
         machine.run(START, Actor::System, Command::LevelRaise(raise));
         machine.run(START, Actor::System, Command::RepositoryCreate(repository));
         machine
@@ -227,11 +227,7 @@ impl Machine {
     }
 
     pub fn raise_level(&mut self, now: i64) {
-        self.run(
-            now,
-            Actor::System,
-            Command::LevelRaise(LevelRaise { to: Feature::HistoryIdentity.level() }),
-        );
+        self.run(now, Actor::System, Command::LevelRaise(LevelRaise { to: HISTORY_IDENTITY_SINCE }));
         self.image.needs_backup = true;
     }
 

@@ -13,7 +13,7 @@ use crate::{
     refusals::domain_lifecycle::{delete, renew, restore, statuses, transfer, valid_proof},
 };
 use registry::{
-    Actor, Command, Feature, Outcome, Reply, Timestamp,
+    Actor, Command, Outcome, Reply, Timestamp,
     audit::selection::{ChangeSelection, ChangeType},
     billing::{
         Currency, Decimal, FeeLimit, PurchaseTerms,
@@ -257,7 +257,7 @@ fn export(text: &str, seen: &Observation, level: u8) -> Option<ImportItem> {
         ..Provenance::default()
     };
     let name_servers = name_servers(&[HOST]);
-    let is_on_hold = Feature::ImportKeepsExpiredStages.is_on_at(level).then_some(seen.stage == Stage::OnHold);
+    let is_on_hold = (level >= 7).then_some(seen.stage == Stage::OnHold);
     Some(domain_of(ImportedDomain {
         provenance,
         expiry: domain.expiry,
