@@ -159,9 +159,9 @@ async fn refusals_name_the_element_at_fault() {
             ">adm-1</registrant>",
         ),
         (
-            create("<name>a.example</name><period unit=\"m\">12</period><authInfo><pw/></authInfo>"),
+            create("<name>a.example</name><period unit=\"m\">13</period><authInfo><pw/></authInfo>"),
             2306,
-            ">12</period>",
+            ">13</period>",
         ),
         (
             create(
