@@ -4,7 +4,7 @@
 //! runs that release and the level is raised. So no node meets a log entry that it can't read. The level never falls. A
 //! release replays all earlier levels, but serves only from [`OLDEST_SERVED`] on. A new cluster begins at the newest one.
 //!
-//! A rule that behaves differently from a later level on asks for its [`Feature`].
+//! A rule that behaves differently from a later level on asks for its `Feature`.
 
 use crate::{
     billing::Purchase,
@@ -30,6 +30,10 @@ pub use storage::codec::{FIRST, NEWEST, readable};
 
 /// The level of the last release. Data below it is replayed, and then raised to it. No server, job or page sees it before.
 pub const OLDEST_SERVED: u8 = 9;
+
+/// The raise to this level gives a history its identity. From then on, backups and the archived log say which history
+/// they continue, so a copied or rolled-back machine can't mix them.
+pub const HISTORY_IDENTITY_SINCE: u8 = 8;
 
 /// The level that a command needs, including the command that it wraps. Later fields add theirs with
 /// [`storage::Since`]. Sealed data and new variants of an enum inside a command can't, so they need an arm here.
