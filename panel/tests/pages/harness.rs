@@ -169,6 +169,7 @@ struct Options<'a> {
     load: Option<&'a ClusterLoad>,
     is_sandbox: bool,
     is_empty: bool,
+    is_upgrading: bool,
 }
 
 impl Harness {
@@ -207,6 +208,11 @@ impl Harness {
     /// Without TLDs and registrars. Its only user is `administrator`.
     pub fn empty() -> Harness {
         Harness::build(PanelMemory::default(), Options { is_empty: true, ..Options::default() })
+    }
+
+    /// At the level of the last release.
+    pub fn upgrading() -> Harness {
+        Harness::build(PanelMemory::default(), Options { is_upgrading: true, ..Options::default() })
     }
 
     pub fn sandbox() -> Harness {
@@ -266,6 +272,8 @@ impl Harness {
             overtaking,
             is_clock_wrong,
         };
+        let level = if options.is_upgrading { feature_level::OLDEST_SERVED } else { feature_level::NEWEST };
+        harness.operate(Command::LevelRaise(LevelRaise { to: level }));
         harness.create_repository(options.is_sandbox);
         if options.is_empty {
             harness.advance(MONTH_MS);
@@ -361,7 +369,6 @@ impl Harness {
             documentation_addresses: true,
             still_clock: false,
         };
-        self.operate(Command::LevelRaise(LevelRaise { to: feature_level::NEWEST }));
         if is_sandbox {
             let counterparty_password =
                 password_hash::seal(&self.keys, REPOSITORY, "sandbox", [1; 16], [2; 12], "unknown").unwrap();

@@ -5,6 +5,7 @@ use crate::{Context, ShortNotice};
 use registry::{
     DomainName, RegistrarId, Timestamp,
     billing::{Currency, PriceScope, Promotion, SUNRISE},
+    cluster::upgrade::unsafe_defaults,
     host,
     tld::{self, AtExpiry, Policy, PriceComparison, TldStatus, early_rise},
 };
@@ -283,10 +284,7 @@ pub(super) fn missing_mail(context: &Context, policy: &Policy) -> Option<String>
     ))
 }
 
-/// Recommends `authinfo_reset` to a TLD with registrants.
-pub(crate) fn lasting_authinfo(policy: &Policy) -> Option<String> {
-    let warning = "A former registrant's authInfo can still transfer the domain. Set authinfo_reset = true to clear \
-                   it when the registrant changes.";
-    let has_registrants = policy.data != tld::DataModel::Minimum;
-    (has_registrants && !policy.authinfo_reset).then(|| warning.into())
+/// One warning for each unsafe former default in a policy, which an old file may bring back.
+pub(crate) fn former_defaults(policy: &Policy) -> impl Iterator<Item = String> {
+    unsafe_defaults::in_policy(policy).map(|it| format!("{} Set {} = {}.", it.risk, it.key, it.safe))
 }

@@ -293,7 +293,7 @@ fn compare(
         index: view.header().index,
         at: DateTime(at),
         changes,
-        thoughts: warnings.into_iter().chain(change_warnings::lasting_authinfo(&file.policy)).collect(),
+        thoughts: warnings.into_iter().chain(change_warnings::former_defaults(&file.policy)).collect(),
         told: notified,
         contacts,
         idn_tables,
@@ -364,7 +364,7 @@ pub(crate) fn describe(
         let (_, early) = change_warnings::price_notices(view, &old.policy, policy)?;
         description.short_notice = early;
     }
-    description.warnings.extend(change_warnings::lasting_authinfo(policy));
+    description.warnings.extend(change_warnings::former_defaults(policy));
     description.warnings.extend(change_warnings::missing_mail(context, policy));
     Ok(description)
 }

@@ -11,6 +11,7 @@ use registry::{
     Actor, Command, DAY_MS,
     auth::{self, Role, approval::ApprovalRequest},
     billing::{AccountSet, ManualEntry, Money},
+    cluster::upgrade::UpgradeNote,
     contact::{ContactTransfer, ContactUpdate},
     domain::{DomainDelete, DomainRestore, DomainTransfer, DomainUpdate, RestoreOp, TransferOp},
     engine::defect,
@@ -432,4 +433,21 @@ async fn a_registry_with_prices_is_asked_for_its_bank_account() {
 
     complete(&harness, "administrator", "approval", &request).await;
     assert_eq!(task(&harness, "finance", "seller").await, None);
+}
+
+#[tokio::test]
+async fn a_coming_raise_names_its_day_and_the_settings_that_nobody_keeps() {
+    let harness = Harness::upgrading();
+    let has_task = |page: &TestResponse| items(page).iter().any(|(kind, _)| kind == "upgrade");
+    assert!(!has_task(&harness.get("administrator", "/").await));
+
+    harness.operate(UpgradeNote::Ready.write(0));
+    harness.operate(UpgradeNote::Keep("authinfo_reset:secure").write(1));
+    let page = harness.get("administrator", "/").await;
+    assert_has(&page, &["It finishes by itself from", "keep them: authinfo_reset:test false → true."]);
+    assert!(items(&page).contains(&("upgrade".into(), "/help/docs/how-to/upgrade.md".into())));
+    assert!(!has_task(&harness.get(&user_with_role(Role::Finance, None), "/").await));
+
+    harness.operate(UpgradeNote::Hold.write(1));
+    assert!(!has_task(&harness.get("administrator", "/").await));
 }
