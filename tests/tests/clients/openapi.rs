@@ -26,7 +26,7 @@ fn generated_requests_get_documented_responses() {
         serde_json::from_str(&text).unwrap()
     };
     let cases = json(&["verification", "list", "--json"]);
-    let invoices = json(&["billing", "invoices", "--json"]);
+    let invoices = json(&["billing", "invoices", "--limit", "1000", "--json"]);
     let secondary = UdpSocket::bind("127.0.0.1:0").unwrap();
     let credentials = registry.data_dir.join("admin");
     let work = tempfile::tempdir().unwrap();

@@ -32,7 +32,7 @@ fn assert_history_then_present(cluster: &TestCluster) {
     for name in ["example.test", "today.example"] {
         assert!((0..600_000).contains(&age_ms(cluster, name)), "{name}");
     }
-    let invoices = admin_json(cluster, "billing invoices");
+    let invoices = admin_json(cluster, "billing invoices --limit 1000");
     assert!(values(&invoices, "month").len() >= 4 && values(&invoices, "registrar").len() == 5, "{invoices}");
 }
 
