@@ -108,7 +108,7 @@ pub async fn handle_request(
             return Ok(reply);
         }
         let fitting = page.records.len() * RESPONSE_BYTES_MAX / reply.len();
-        page.cut(&search, fitting);
+        page.cut(fitting);
     }
 }
 
