@@ -10,6 +10,7 @@ use crate::{
     },
 };
 use serde::{Deserialize, Serialize};
+use storage::Read;
 
 /// How many jobs of staff, and of each registrar, can run at a time.
 pub const RUNNING_MAX: u8 = 5;
