@@ -34,10 +34,7 @@ impl BackupError {
 
     pub(crate) fn legacy_fork(location: &impl fmt::Display) -> BackupError {
         BackupError::Forked(format!(
-            "{location} has another history than this node, because a machine was copied or rolled back, and below \
-             feature level {} it can hold only one. Stop any copy. Then raise the level with `cluster upgrade`, or set \
-             `to` in [backup] to an empty location",
-            registry::engine::feature_level::HISTORY_IDENTITY_SINCE
+            "{location} has another history than this node, because a machine was copied or rolled back. Stop any copy"
         ))
     }
 

@@ -2,7 +2,7 @@
 
 use super::{BackupService, BackupServiceError};
 use crate::confirmed_time;
-use backup::{BackupManifest, HistoryPoint};
+use backup::BackupManifest;
 use job::{Job, JobProgress};
 use registry::HOUR_MS;
 use std::sync::Arc;
@@ -42,11 +42,10 @@ impl BackupService {
         progress: &JobProgress,
     ) -> Result<(), BackupServiceError> {
         let now = confirmed_time::now(&self.cluster);
-        let is_legacy = HistoryPoint::of(&self.log.header())?.is_legacy();
         let is_due = |newest: &Option<BackupManifest>| {
             let Some(newest) = newest else { return true };
             // A history that has just got its identity begins with a backup.
-            let lacks_identity = newest.point().is_legacy() && !is_legacy;
+            let lacks_identity = newest.point().is_legacy();
             let is_old = newest.at().plus_ms(i64::from(every_h) * HOUR_MS) <= now;
             lacks_identity || is_old || self.has_uncovered_gap() || self.state.lock().needs_backup
         };

@@ -4,7 +4,7 @@ use crate::doctor::expect;
 use operations::DataStatus;
 use registry::{DomainName, engine::tables};
 use std::sync::Arc;
-use storage::{DirDisk, RawKey, Read, Store, StoreOptions};
+use storage::{DirDisk, RawKey, Read, Store, StoreOptions, Tx};
 use tests::{
     admin_cli::admin,
     test_cluster::{TestCluster, whois},
@@ -15,7 +15,7 @@ const LOST: &str = "ns.lost.invalid";
 
 /// Whether the command succeeded, and its result.
 #[must_use]
-fn data(registry: &TestCluster, node: u64, line: &str) -> (bool, DataStatus) {
+pub fn data(registry: &TestCluster, node: u64, line: &str) -> (bool, DataStatus) {
     let arguments: Vec<_> = ["data"].into_iter().chain(line.split(' ')).chain(["--json"]).collect();
     let (succeeded, output) = registry.try_admin(node, &arguments);
     (succeeded, serde_json::from_str(&output).unwrap_or_else(|error| panic!("{line}: {error}: {output}")))
@@ -27,17 +27,22 @@ pub fn assert_sound(registry: &TestCluster) {
     assert!(succeeded && status.last.is_some_and(|last| last.rows > 0), "{status:?}");
 }
 
-/// Does to a stopped node what defects would: removes a host's row, and from the digest a key that never existed.
-fn plant_faults(registry: &TestCluster, node: u64) {
+/// Does to a stopped node what a defect would.
+pub fn plant(registry: &TestCluster, node: u64, fault: impl FnOnce(&mut Tx)) {
     let disk = Arc::new(DirDisk::open(registry.data_dir.join(format!("node-{node}/main"))).unwrap());
     let store = Store::open(disk, tables::ALL, StoreOptions::default()).unwrap();
     let mut batch = store.begin();
-    let id = batch.get(&tables::HOST_NAME, &DomainName::parse(LOST).unwrap()).unwrap().unwrap();
-    batch.set_raw(tables::HOST.meta(), &RawKey::of(&id), None).unwrap();
-    batch.remove_key(&tables::EXPIRY_EXEMPT, &DomainName::parse(LOST).unwrap()).unwrap();
+    fault(&mut batch);
     let header = batch.header().clone();
     batch.commit(header.index, header.meta);
     raft::flush_store(&store).unwrap();
+}
+
+/// Removes a host's row, and from the digest a key that never existed.
+fn lose_host(tx: &mut Tx) {
+    let id = tx.get(&tables::HOST_NAME, &DomainName::parse(LOST).unwrap()).unwrap().unwrap();
+    tx.set_raw(tables::HOST.meta(), &RawKey::of(&id), None).unwrap();
+    tx.remove_key(&tables::EXPIRY_EXEMPT, &DomainName::parse(LOST).unwrap()).unwrap();
 }
 
 #[test]
@@ -49,7 +54,7 @@ fn a_link_to_nothing_is_found_and_repaired_on_all_nodes() {
     assert_eq!(registry.equal_members(1).0, 3);
     assert!(registry.stop());
     for node in registry.nodes() {
-        plant_faults(&registry, node);
+        plant(&registry, node, lose_host);
     }
     registry.restart(3, 0);
     registry.wait_until("the nodes agree that the digest misses the rows", || {

@@ -1,11 +1,15 @@
-//! A registry of 0.4.0 gets its indexes, and they stay right while it serves.
+//! A registry builds its indexes while it serves. A raise from an old level starts the same build as the repair here.
 
-use super::released_data::{self, AUTH_INFO, DOMAIN};
-use crate::disk::data_repair::assert_sound;
+use super::released_data::{AUTH_INFO, DOMAIN};
+use crate::disk::data_repair::{assert_sound, data, plant};
+use registry::engine::tables::SPONSORED;
 use serde_json::Value;
+use std::process::{Command, Stdio};
+use storage::{Read, Tx};
 use tests::{
     epp_session::Session,
-    test_cluster::TestCluster,
+    process::Process,
+    test_cluster::{TestCluster, program},
     write_load::{WriteLoad, verify},
 };
 
@@ -28,10 +32,34 @@ fn has_indexes(registry: &TestCluster, node: u64) -> bool {
     status.is_object() && status["index_build"].is_null()
 }
 
+fn lose_index_key(tx: &mut Tx) {
+    let key = tx.keys(&SPONSORED, ..).next().unwrap().unwrap();
+    tx.remove_key(&SPONSORED, &key).unwrap();
+}
+
+/// Returns once the repair has begun. The command itself waits for its end.
+fn start_repair(registry: &TestCluster, node: u64) -> Process {
+    let plan = data(registry, node, "repair").1.plan.unwrap();
+    let mut command = Command::new(program("namingo-admin"));
+    command.arg("--data-dir").arg(&registry.data_dir).args(["--node", &node.to_string()]);
+    command.args(["data", "repair", "--plan", &plan, "--reason", "test"]).stdout(Stdio::null());
+    let repair = Process::spawn(&mut command);
+    registry.wait_until("the repair begins", || {
+        registry.admin(node, &["journal", "--command", "data_repair"]).contains("data_repair")
+    });
+    repair
+}
+
 #[test]
 fn indexes_are_built_under_writes_transfers_and_a_killed_leader() {
-    let _lock = released_data::lock();
-    let mut registry = released_data::release("0.4.0");
+    let mut registry = TestCluster::start(3, 0);
+    assert_eq!(registry.equal_members(1).0, 3);
+    assert!(registry.stop());
+    for node in registry.nodes() {
+        plant(&registry, node, lose_index_key);
+    }
+    registry.restart(3, 0);
+
     let leader = registry.leader();
     let survivor = leader % 3 + 1;
     let [mut alpha, mut beta] = ["alpha", "beta"].map(|registrar| registry.session(survivor, registrar));
@@ -43,8 +71,12 @@ fn indexes_are_built_under_writes_transfers_and_a_killed_leader() {
         run(&mut beta, &transfer("request", name, AUTH_INFO));
     }
 
+    // With their rows in the journal, these names need more than one batch.
     let load = WriteLoad::start(&registry, 3, "indexed");
-    load.wait_for(20, &registry);
+    for _ in 0..5 {
+        load.wait_for(100, &registry);
+    }
+    let _repair = start_repair(&registry, survivor);
     let (early, late) = names.split_at(3);
     for name in early {
         run(&mut alpha, &transfer("approve", name, ""));
