@@ -101,14 +101,14 @@ pub async fn handle_request(
     let json = request.get(1..).unwrap_or_default();
     let search: CommandSearch = serde_json::from_slice(json).map_err(|_| SearchError::MalformedQuery)?;
     // After an error, a node of 0.9.0 would try another request in vain.
-    let mut page = search_own(command_log, node, search.clone()).await.unwrap_or_else(|_| unavailable(node));
+    let mut page = search_own(command_log, node, search).await.unwrap_or_else(|_| unavailable(node));
     loop {
         let reply = serde_json::to_vec(&page).map_err(std::io::Error::from)?;
         if reply.len() <= RESPONSE_BYTES_MAX || page.records.len() <= 1 {
             return Ok(reply);
         }
         let fitting = page.records.len() * RESPONSE_BYTES_MAX / reply.len();
-        page.cut(&search, fitting);
+        page.cut(fitting);
     }
 }
 

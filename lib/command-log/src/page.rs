@@ -74,7 +74,7 @@ impl CommandPage {
         }
         self.bytes_read += other.bytes_read;
         self.next = self.next.take().max(other.next);
-        self.cut(search, search.page_rows());
+        self.cut(search.page_rows());
     }
 
     /// Keeps one gap for each node and cause.
@@ -85,7 +85,7 @@ impl CommandPage {
     }
 
     /// Sorts the records, and leaves to the next page those beyond `next` or beyond the first `rows`, at least one.
-    pub fn cut(&mut self, search: &CommandSearch, rows: usize) {
+    pub fn cut(&mut self, rows: usize) {
         if let Some(next) = &self.next {
             self.records.retain(|record| record.position() >= *next);
         }

@@ -125,7 +125,7 @@ pub(crate) fn run(root: &Path, node: u64, search: &CommandSearch, read_max: u64)
         let has_advanced = done > 0 && search.is_ahead(&reached);
         if has_advanced && (page.bytes_read >= read_max || started.elapsed() >= READ_TIME_MAX) {
             page.next = Some(reached);
-            page.cut(search, search.page_rows());
+            page.cut(search.page_rows());
             break;
         }
 

@@ -70,11 +70,9 @@ impl Inner {
         if self.connections.number(from, to).is_none() {
             self.connections.opened += 1;
             self.connections.open.insert((from, to), self.connections.opened);
-            if !self.runs_old_release(to) {
-                let running = self.machines[&to].running.as_ref()?;
-                let node = running.node.as_ref()?;
-                running.group.clock.enter(|| node.connection_opened(from));
-            }
+            let running = self.machines[&to].running.as_ref()?;
+            let node = running.node.as_ref()?;
+            running.group.clock.enter(|| node.connection_opened(from));
         }
         self.connections.number(from, to)
     }
@@ -99,7 +97,7 @@ impl Inner {
 
     /// The receiver learns of it after the network's delay, or by keepalive if no packet tells it.
     fn close(&mut self, (from, to): Link, is_silent: bool) {
-        if self.connections.open.remove(&(from, to)).is_none() || self.runs_old_release(to) {
+        if self.connections.open.remove(&(from, to)).is_none() {
             return;
         }
         let is_silent = is_silent || self.network.cut.contains(&(from, to));

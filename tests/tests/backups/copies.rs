@@ -1,6 +1,6 @@
 //! A single server is rolled back or cloned. The full size repeats both with a bucket that has no conditional writes.
 
-use super::{Shell, change, configure};
+use super::{Shell, configure};
 use crate::{
     alerts::prometheus_harness::Prometheus,
     doctor::expect,
@@ -12,7 +12,7 @@ use tests::{
     admin_cli::admin,
     epp_session::Session,
     process::{Process, append_to},
-    test_cluster::{THIS_RELEASE, TestCluster, das, faketime, http, is_ready, program, run_command},
+    test_cluster::{THIS_RELEASE, TestCluster, das, faketime, http, is_ready, run_command},
 };
 
 const FORKED: &str = "namingo_backup_forked";

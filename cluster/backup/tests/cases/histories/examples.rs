@@ -121,7 +121,7 @@ async fn the_guard_files_of_0_9_0_are_neither_written_nor_read() {
     machine.write(START + DAY_MS + 1, 2);
     machine.image.archive(&bucket.location(), false).await.unwrap();
     let catalog = bucket.catalog().await;
-    assert_eq!((catalog.backups.len(), catalog.damaged.len(), catalog.unfinished.len()), (2, 0, 0));
+    assert_eq!((catalog.backups.len(), catalog.damaged.len()), (2, 0));
     assert!(verify(&catalog, None).await.unwrap().damage.is_empty());
     assert_eq!(load(&bucket, None, None).await, Ok(key(&machine.image.header)));
 
