@@ -11,8 +11,8 @@ use crate::{
 use admin::CallError;
 use clap::Subcommand;
 use operations::{
-    HoldingView, PersonalField, Receipt, ShowDataSubject, ShowRegistrantHistory, ShowSettings,
-    StreamDataSubject, StreamErasure, SubjectRecord, UpdateSettings,
+    EraseDataSubject, HoldingView, PersonalField, Receipt, ShowDataSubject, ShowRegistrantHistory,
+    ShowSettings, StreamDataSubject, StreamErasure, SubjectRecord, UpdateSettings,
 };
 use serde_json::json;
 

@@ -51,12 +51,12 @@ fn only_the_long_help_lists_every_command() {
     let listed = outline(&long);
     for command in command_line().get_subcommands() {
         let name = command.get_name();
-        assert_eq!(listed.contains(&name), !crate::help_groups::REPEATED.contains(&name), "{name} in {long}");
+        assert!(listed.contains(&name), "{name} in {long}");
     }
 
     let short = command_line().render_help().to_string();
     let listed = outline(&short);
-    assert!(listed.contains(&"init") && !listed.contains(&"account") && !listed.contains(&"rst"), "{short}");
+    assert!(listed.contains(&"init") && !listed.contains(&"price") && !listed.contains(&"rst"), "{short}");
 }
 
 #[test]

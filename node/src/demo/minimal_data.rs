@@ -9,7 +9,6 @@ use crate::{dev_mode::PARTITION_PREFIX, jobs::JobError};
 use registry::{
     Command,
     contact::ContactRole,
-    engine::feature_level,
     host::HostCreate,
     repository::{RepositorySettings, SettingsSet},
     tld::{DataModel, LegalBasis, NotifyWhen, Policy, RequesterKind, TldCreate},

@@ -86,9 +86,7 @@ pub struct UpdateContact {
 
 impl Mutation for UpdateContact {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
-        let view = context.view().await?;
-        let measure =
-            crate::domain::staff_measure(&view, context.actor(), self.measure, &self.add, &self.remove)?;
+        let measure = crate::domain::staff_measure(context.actor(), self.measure, &self.add, &self.remove)?;
         let handle = self.handle;
         let add = self.add;
         let rem = self.remove;

@@ -63,7 +63,7 @@ async fn a_mass_change_is_in_the_inbox_of_staff_and_of_its_registrar() {
 fn undo(harness: &Harness, by: &Actor, selection: ChangeSelection) -> u64 {
     let selection = ChangeSelection { registrar: alpha(harness).registrar(), ..selection };
     let work = BulkWork::Undo { selection, excluded: Vec::new() };
-    let order = BulkStart::new(&harness.view(), work, harness.index()).unwrap();
+    let order = BulkStart::new(work, harness.index());
     harness.run_ok(by, Command::BulkStart(Box::new(order)));
 
     let number = bulk::running(&harness.view()).unwrap()[0];

@@ -68,6 +68,7 @@ pub fn cluster_status(name: &str, term: u64, members: Vec<MemberStatus>) -> Clus
         term,
         level: feature_level::NEWEST,
         index_build: None,
+        upgrade: None,
         voter_sets: Vec::new(),
         awaited: Vec::new(),
         has_simulated_distances: false,

@@ -158,13 +158,18 @@ const QUERIES: &str = "
     billing tax 2027
 ";
 
+/// What the questions of 0.1.0 and 0.2.0 are called today.
+const RENAMED: [(&str, &str); 3] =
+    [("money check", "billing reconcile"), ("money ", "billing "), ("person list", "user list")];
+
 fn lines(text: &str) -> impl Iterator<Item = &str> {
     text.lines().map(str::trim).filter(|line| !line.is_empty())
 }
 
 fn run_queries<'q>(registry: &TestCluster, questions: impl Iterator<Item = &'q str>) -> Value {
     let response = |query: &str| {
-        let words: Vec<&str> = query.split(' ').chain(["--json"]).collect();
+        let renamed = RENAMED.iter().fold(query.to_owned(), |query, (old, new)| query.replacen(old, new, 1));
+        let words: Vec<&str> = renamed.split(' ').chain(["--json"]).collect();
         let output = registry.admin(1, &words);
         // some answers are texts
         (query.to_owned(), serde_json::from_str(&output).unwrap_or(Value::String(output)))

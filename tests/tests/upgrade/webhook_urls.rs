@@ -11,7 +11,7 @@ use std::{
     sync::{Arc, mpsc},
     thread,
 };
-use storage::{DirDisk, Store, StoreOptions};
+use storage::{DirDisk, Read as _, Store, StoreOptions};
 use tests::{admin_cli::admin, api_client::ApiClient, test_cluster::TestCluster};
 
 /// Answers a request, and returns its first line.
