@@ -31,7 +31,7 @@ fn receive(stream: &TcpStream) -> io::Result<String> {
 fn store_in_clear(registry: &TestCluster, url: &str) {
     let disk = Arc::new(DirDisk::open(registry.data_dir.join("node-1/main")).unwrap());
     let store = Store::open(disk, tables::ALL, StoreOptions::default()).unwrap();
-    let old = webhook::all(&store.view()).unwrap().remove(0);
+    let old = Webhook::clone(&webhook::all(&store.view()).unwrap()[0]);
     let new = Webhook { url: url.into(), sealed_url: None, ..old.clone() };
 
     let mut batch = store.begin();
