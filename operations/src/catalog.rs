@@ -27,8 +27,8 @@ catalog! {
     Workflow "cluster/drain" => DrainNode -> DrainStatus, [ClusterOperate];
     Workflow "cluster/undrain" => UndrainNode -> DrainStatus, [ClusterOperate];
     Workflow "cluster/upgrade" => RaiseFeatureLevel -> FeatureLevelRaised, [ClusterOperate];
-    Mutation "cluster/hold-upgrade" => HoldUpgrade -> Receipt, [ClusterOperate];
-    Mutation "cluster/keep-default" => KeepFormerDefault -> Receipt, [ClusterOperate];
+    Workflow "cluster/hold-upgrade" => HoldUpgrade -> UpgradeStatus, [ClusterOperate];
+    Workflow "cluster/keep-default" => KeepFormerDefault -> UpgradeStatus, [ClusterOperate];
     Workflow "backup/create" => CreateBackup -> BackupStatus, [ClusterDrill];
     Query "backup/status" => ShowBackupStatus -> BackupStatus, [ClusterRead];
     Workflow "drill/start" => StartDrill -> DrillReport, [ClusterDrill];

@@ -1,9 +1,6 @@
 //! The next raise of the feature level: when it happens by itself, what it changes, and what staff can choose.
 
-use crate::{
-    ApiError, ApiErrorKind, Context, DateTime, MemberStatus, Mutation, Prepared, Workflow,
-    doctor::comma_separated,
-};
+use crate::{ApiError, ApiErrorKind, Context, DateTime, MemberStatus, Workflow, doctor::comma_separated};
 use registry::{
     Command, Timestamp,
     cluster::upgrade::{self, UpgradeNote, WAIT_DAYS, unsafe_defaults},
@@ -177,14 +174,13 @@ pub struct HoldUpgrade {
     pub is_held: bool,
 }
 
-impl Mutation for HoldUpgrade {
-    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
-        let view = context.view().await?;
-        next_level(&view)?;
-        if !self.is_held && UpgradeNote::Hold.find(&view)?.is_none() {
-            return Err(ApiError::bad_request("not_held", "the upgrade is not on hold"));
+impl Workflow for HoldUpgrade {
+    async fn execute(self, context: &Context) -> Result<UpgradeStatus, ApiError> {
+        let upgrade = current_upgrade(context).await?;
+        if upgrade.is_held == self.is_held {
+            return Ok(upgrade);
         }
-        Ok(choose(context, UpgradeNote::Hold, self.is_held).await)
+        choose(context, UpgradeNote::Hold, self.is_held).await
     }
 }
 
@@ -197,33 +193,38 @@ pub struct KeepFormerDefault {
     pub is_kept: bool,
 }
 
-impl Mutation for KeepFormerDefault {
-    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
-        let view = context.view().await?;
-        let pending = FormerDefault::pending(&view, next_level(&view)?)?;
-        let Some(found) = pending.iter().find(|it| it.setting == self.setting) else {
+impl Workflow for KeepFormerDefault {
+    async fn execute(self, context: &Context) -> Result<UpgradeStatus, ApiError> {
+        let upgrade = current_upgrade(context).await?;
+        let Some(found) = upgrade.defaults.iter().find(|it| it.setting == self.setting) else {
             let message = format!(
                 "the upgrade changes no setting {}; `namingo-admin cluster upgrade` lists those that it changes",
                 self.setting
             );
             return Err(ApiError::bad_request("setting", message));
         };
-        if !self.is_kept && !found.is_kept {
-            return Err(ApiError::bad_request("not_kept", format!("{} is not kept", self.setting)));
+        if found.is_kept == self.is_kept {
+            return Ok(upgrade);
         }
-        Ok(choose(context, UpgradeNote::Keep(&self.setting), self.is_kept).await)
+        choose(context, UpgradeNote::Keep(&self.setting), self.is_kept).await
     }
 }
 
-fn next_level(view: &View) -> Result<u8, ApiError> {
+async fn current_upgrade(context: &Context) -> Result<UpgradeStatus, ApiError> {
+    // The status is from this node's own state, which must first have the last choice.
+    context.view().await?;
     let message = "no upgrade is waiting: the cluster uses the newest feature level of this node";
-    feature_level::next(view)?.ok_or_else(|| ApiError::bad_request("no_upgrade", message))
+    let upgrade = context.services().control.cluster_status().await.upgrade;
+    upgrade.ok_or_else(|| ApiError::bad_request("no_upgrade", message))
 }
 
-async fn choose(context: &Context, note: UpgradeNote<'_>, is_chosen: bool) -> Prepared {
-    if !is_chosen {
-        return Prepared::new(note.remove());
-    }
+/// Writes or removes a note, and returns the status with it.
+async fn choose(
+    context: &Context,
+    note: UpgradeNote<'_>,
+    is_chosen: bool,
+) -> Result<UpgradeStatus, ApiError> {
     let node = context.services().control.cluster_status().await.node;
-    Prepared::new(note.write(node))
+    context.write(if is_chosen { note.write(node) } else { note.remove() }).await?;
+    current_upgrade(context).await
 }
