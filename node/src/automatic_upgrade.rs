@@ -1,11 +1,14 @@
 //! Raises the feature level once every node has run this release for seven days, after a full backup.
 
-use super::{JobError, Jobs};
-use crate::{backups::BackupService, fleet::Fleet};
+use crate::{
+    backups::{BackupService, BackupServiceError},
+    fleet::Fleet,
+    jobs::{JobError, Jobs},
+};
 use job::{JobProgress, JobSpec};
 use operations::UpgradeStatus;
 use registry::{
-    Actor, Backend, Command, Freshness, Outcome,
+    Backend, Command, Freshness, Timestamp,
     cluster::upgrade::{self, UpgradeNote},
     engine::feature_level::{self, LevelRaise},
 };
@@ -21,37 +24,43 @@ const SPEC: JobSpec = JobSpec {
     retry_max: Duration::from_hours(1),
     grace: Duration::from_hours(1),
 };
-/// No member has this number, so each node that goes back to 0.9.0 ends the wait: see [`UpgradeNote::write`].
+/// No member has this number, so each voter that goes back to 0.9.0 ends the wait: see [`UpgradeNote::write`].
 const NO_NODE: u64 = 0;
 
-impl Jobs {
+#[derive(Debug, thiserror::Error)]
+enum UpgradeError {
+    #[error("the feature level stays as it is, because the backup before the raise failed: {0}")]
+    Backup(#[from] BackupServiceError),
+    #[error(transparent)]
+    Job(#[from] JobError),
+}
+
+pub struct AutomaticUpgrade {
+    pub jobs: Jobs,
+    pub fleet: Arc<Fleet>,
+    pub backups: Arc<BackupService>,
+}
+
+impl AutomaticUpgrade {
     /// Runs until the task is dropped.
-    pub async fn finish_upgrade(self, fleet: Arc<Fleet>, backups: Arc<BackupService>) {
-        let every = self.job_registry.scale(NAME, SPEC.every);
-        let mut job = self.outgoing_job(NAME, JobSpec { every, ..SPEC });
+    pub async fn run(self) {
+        let every = self.jobs.job_registry.scale(NAME, SPEC.every);
+        let mut job = self.jobs.outgoing_job(NAME, JobSpec { every, ..SPEC });
         let progress = job.progress();
         loop {
             job.wait().await;
-            job.run(Box::pin(self.raise_if_due(&fleet, &backups, &progress))).await;
+            job.run(Box::pin(self.raise_if_due(&progress))).await;
         }
     }
 
-    async fn raise_if_due(
-        &self,
-        fleet: &Fleet,
-        backups: &Arc<BackupService>,
-        progress: &JobProgress,
-    ) -> Result<(), JobError> {
-        if self.due_upgrade(fleet).await?.is_none() {
-            return Ok(());
-        }
-        if !backups.create_verified(progress).await.map_err(|error| JobError::Backup(Box::new(error)))? {
+    async fn raise_if_due(&self, progress: &JobProgress) -> Result<(), UpgradeError> {
+        if self.due_upgrade().await?.is_none() || !self.backups.create_verified(progress).await? {
             return Ok(());
         }
 
         // A backup can take hours, in which staff may have put the upgrade on hold.
-        let Some(upgrade) = self.due_upgrade(fleet).await? else { return Ok(()) };
-        self.run_command(Command::LevelRaise(LevelRaise { to: upgrade.to })).await?;
+        let Some(upgrade) = self.due_upgrade().await? else { return Ok(()) };
+        self.jobs.execute(Command::LevelRaise(LevelRaise { to: upgrade.to })).await?;
         let replaced = upgrade.defaults.iter().filter(|default| !default.is_kept);
         let replaced: Vec<&str> = replaced.map(|default| default.setting.as_str()).collect();
         tracing::info!(level = upgrade.to, ?replaced, "the feature level was raised");
@@ -59,32 +68,29 @@ impl Jobs {
     }
 
     /// Begins or ends the wait. Returns the upgrade if the wait is over, and nothing holds it up.
-    async fn due_upgrade(&self, fleet: &Fleet) -> Result<Option<UpgradeStatus>, JobError> {
-        if feature_level::next(&self.cluster.store().view())?.is_none() {
+    async fn due_upgrade(&self) -> Result<Option<UpgradeStatus>, JobError> {
+        let cluster = &self.jobs.cluster;
+        if feature_level::next(&cluster.store().view())?.is_none() {
             return Ok(None);
         }
-        // A new leader may not have applied the last hold yet.
-        drop(self.cluster.view(Freshness::Linearizable).await?);
-        let Some(upgrade) = fleet.cluster_status(&[]).await.upgrade else { return Ok(None) };
 
-        let has_begun = upgrade::due(&self.cluster.store().view())?.is_some();
-        let must_end = !upgrade.outdated.is_empty() || !upgrade.has_backups;
-        if has_begun && must_end {
-            self.run_command(UpgradeNote::Ready.remove()).await?;
+        // A new leader may not have applied the last hold yet.
+        let view = cluster.view(Freshness::Linearizable).await?;
+        let due = upgrade::due(&view)?;
+        let now = Timestamp(view.header().state_time);
+        drop(view);
+        let Some(upgrade) = self.fleet.cluster_status(&[]).await.upgrade else { return Ok(None) };
+
+        let can_wait = upgrade.outdated.is_empty() && upgrade.has_backups;
+        if due.is_some() && !can_wait {
+            self.jobs.execute(UpgradeNote::Ready.remove()).await?;
         }
         // A silent member doesn't end the wait, since every restart would. But it may run the old version.
-        if !has_begun && !must_end && upgrade.silent.is_empty() {
-            self.run_command(UpgradeNote::Ready.write(NO_NODE)).await?;
+        if due.is_none() && can_wait && upgrade.silent.is_empty() {
+            self.jobs.execute(UpgradeNote::Ready.write(NO_NODE)).await?;
         }
 
-        let is_over = upgrade.due.0.0 <= self.cluster.store().view().header().state_time;
-        Ok((has_begun && is_over && upgrade.obstacle().is_none()).then_some(upgrade))
-    }
-
-    pub(crate) async fn run_command(&self, command: Command) -> Result<(), JobError> {
-        match self.submit(command, Actor::System).await {
-            Ok(Outcome::Done(_)) => Ok(()),
-            other => Err(JobError::of_command(other)),
-        }
+        let is_over = due.is_some_and(|due| due <= now);
+        Ok((is_over && upgrade.obstacle().is_none()).then_some(upgrade))
     }
 }

@@ -16,6 +16,7 @@
 
 #![cfg_attr(test, allow(clippy::disallowed_methods, reason = "the files of tests need no sync"))]
 
+mod automatic_upgrade;
 mod backups;
 mod certificates;
 mod cli;

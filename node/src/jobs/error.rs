@@ -21,8 +21,6 @@ pub enum JobError {
     Files(#[from] config::InitError),
     #[error(transparent)]
     Task(#[from] tokio::task::JoinError),
-    #[error("no backup was made: {0}")]
-    Backup(Box<crate::backups::BackupServiceError>),
     #[error("{0}")]
     Rule(Box<RuleError>),
     #[error("{0}")]

@@ -16,7 +16,6 @@ pub(crate) mod zone;
 pub mod cluster_job_status;
 mod domain_count;
 mod error;
-mod finish_upgrade;
 mod inbox_mail;
 mod index_build;
 mod log_purge;
@@ -221,6 +220,16 @@ impl Jobs {
 
     pub async fn submit(&self, command: Command, actor: Actor) -> Result<Outcome, Unavailable> {
         self.cluster.submit(command, actor, self.svtrids.next()).await
+    }
+
+    /// Submits a command of the system that must succeed.
+    pub async fn execute(&self, command: Command) -> Result<(), JobError> {
+        let name = command.name();
+        match self.submit(command, Actor::System).await {
+            Ok(Outcome::Done(_)) => Ok(()),
+            Ok(other) => Err(JobError::from(other).context(name)),
+            Err(reason) => Err(JobError::from(reason).context(name)),
+        }
     }
 
     /// Bootstraps the repository at the newest feature level. Returns `true` once it exists.

@@ -1,6 +1,9 @@
 //! Data below [`OLDEST_SERVED`] is replayed, and never served. The node waits here until the leader has raised its level.
 
-use crate::{fatal_error::NodeResult, jobs::Jobs};
+use crate::{
+    fatal_error::NodeResult,
+    jobs::{JobError, Jobs},
+};
 use futures_util::future::join_all;
 use registry::{
     Command,
@@ -14,6 +17,17 @@ const POLL_INTERVAL: Duration = Duration::from_millis(50);
 const RETRY_INTERVAL: Duration = Duration::from_millis(500);
 /// A member that takes longer to answer is away.
 const STATUS_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// What the raise waits for.
+#[derive(Debug, thiserror::Error)]
+enum RaiseError {
+    #[error("the leader raises it, unless it runs an earlier version; stop each node that does")]
+    NotLeader,
+    #[error("the nodes {0:?} can't read that level; upgrade or stop them")]
+    Outdated(Vec<u64>),
+    #[error(transparent)]
+    Command(#[from] JobError),
+}
 
 /// Returns once the level is served. While this node leads, it raises an older one.
 ///
@@ -33,7 +47,8 @@ pub async fn wait_until_raised(jobs: &Jobs) -> NodeResult {
             continue;
         }
 
-        let Err(reason) = raise(jobs, level).await else { continue };
+        let Err(error) = raise(jobs, level).await else { continue };
+        let reason = error.to_string();
         if reason != logged {
             tracing::warn!(
                 "this node serves nobody until feature level {level} has risen to {OLDEST_SERVED}: {reason}"
@@ -44,14 +59,10 @@ pub async fn wait_until_raised(jobs: &Jobs) -> NodeResult {
     }
 }
 
-/// # Errors
-/// What the raise waits for.
-async fn raise(jobs: &Jobs, level: u8) -> Result<(), String> {
+async fn raise(jobs: &Jobs, level: u8) -> Result<(), RaiseError> {
     let cluster = &jobs.cluster;
     if !cluster.is_leader() {
-        return Err(
-            "the leader raises it, unless it runs an earlier version; stop each node that does".into()
-        );
+        return Err(RaiseError::NotLeader);
     }
 
     let ask = |id: u64| async move { (id, cluster.status_of(id, STATUS_TIMEOUT).await) };
@@ -65,11 +76,10 @@ async fn raise(jobs: &Jobs, level: u8) -> Result<(), String> {
         }
     }
     if !outdated.is_empty() {
-        return Err(format!("the nodes {outdated:?} can't read that level; upgrade or stop them"));
+        return Err(RaiseError::Outdated(outdated));
     }
 
-    let raised = jobs.run_command(Command::LevelRaise(LevelRaise { to: OLDEST_SERVED })).await;
-    raised.map_err(|error| error.to_string())?;
+    jobs.execute(Command::LevelRaise(LevelRaise { to: OLDEST_SERVED })).await?;
     tracing::info!(from = level, to = OLDEST_SERVED, "the feature level was raised");
     if !away.is_empty() {
         tracing::warn!("the nodes {away:?} were away during the raise; upgrade them before they start again");

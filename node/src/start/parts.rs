@@ -3,6 +3,7 @@
 
 use super::{context::StartContext, metrics::RegisteredMetrics};
 use crate::{
+    automatic_upgrade::AutomaticUpgrade,
     backups::BackupService,
     certificates::ChallengeExchange,
     command_log_search, confirmed_time,
@@ -98,7 +99,8 @@ pub fn start(
     };
     let fleet = Fleet::start(tasks, file, bundle, &jobs, &drills, query_metrics);
 
-    tasks.spawn(jobs.clone().finish_upgrade(fleet.clone(), backups.clone()));
+    tasks
+        .spawn(AutomaticUpgrade { jobs: jobs.clone(), fleet: fleet.clone(), backups: backups.clone() }.run());
 
     // Now all parts exist that Prometheus, other nodes and operators ask.
     metrics.register_collectors(file, &jobs, &fleet);

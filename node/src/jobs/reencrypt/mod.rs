@@ -14,7 +14,7 @@ use super::{JobError, Jobs};
 use crate::{consensus::RaftNode, keys::FIRST_EPOCH};
 use job::{JobProgress, JobSpec};
 use registry::{
-    Actor, Command, Outcome,
+    Command,
     crypto::{keys, seal::Keys},
     key_rotation::{AuthInfoUnset, KeyActivate, KeyPropose, KeyRetired},
     repository,
@@ -155,15 +155,6 @@ impl Jobs {
                 .await?;
         }
         Ok(())
-    }
-
-    async fn execute(&self, command: Command) -> Result<(), JobError> {
-        let name = command.name();
-        match self.submit(command, Actor::System).await {
-            Ok(Outcome::Done(_)) => Ok(()),
-            Ok(other) => Err(JobError::from(other).context(name)),
-            Err(reason) => Err(JobError::from(reason).context(name)),
-        }
     }
 }
 
