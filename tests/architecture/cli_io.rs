@@ -45,7 +45,8 @@ fn whole_files_are_read_with_a_limit() {
     let reading = ["fs::read(", "read_to_string(", "read_to_end(", "from_pem_file", "pem_file_iter"];
     // `mail bounce` reads the beginning of a message, however long that is
     let bounded = [
-        // a test, which reads the sources
+        // tests, which read the sources and the last release's session
+        "admin-cli/src/tests/dry_runs.rs",
         "admin-cli/src/tests/printed_commands.rs",
         "admin-cli/src/input/mod.rs",
         "admin-cli/src/commands/mail.rs",

@@ -158,7 +158,7 @@ fn a_note_can_be_given_as_a_reason() {
     for command in ["registrar suspend alpha", "registrar freeze alpha", "tld reserve example nic"] {
         let parse = |flag: &str| {
             let line = format!("namingo-admin {command} {flag} text");
-            format!("{:?}", Cli::parse_from(line.split(' ')))
+            format!("{:?}", Cli::try_parse_from(line.split(' ')).unwrap())
         };
         assert_eq!(parse("--reason"), parse("--note"));
     }

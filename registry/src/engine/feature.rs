@@ -277,7 +277,7 @@ features! {
     CountsLeaveNoRow = 9, "The commands that only count queries, usage and monthly figures add no row to the journal.";
     TldDeletionSaysToWait = 9, "If only its published zone keeps a TLD from being deleted, the refusal says to wait.";
 
-    SafeDefaults = 10, "A raise replaces the unsafe former defaults that staff don't keep, and ends their notes about it.";
+    SafeDefaults = 10, "A raise replaces the former defaults that staff don't keep, and ends the notes about the upgrade.";
 }
 
 impl Feature {

@@ -411,8 +411,8 @@ refusals! {
         "month_open", 2306, None, "close {month} first; a month can be closed when it is over";
     LevelNeeded { needed: u8, level: u8 } =>
         "level_needed", 2101, None,
-        "this needs feature level {needed}, but the cluster is at level {level}; once every node is upgraded, the operator \
-         raises it with `namingo-admin cluster upgrade`";
+        "this needs feature level {needed}, but the cluster is at level {level}; `namingo-admin cluster upgrade` shows \
+         when it rises";
     LevelNotHigher { level: u8, to: u8 } =>
         "level_not_higher", 2306, None, "the cluster is at feature level {level}, which can only rise, not become {to}";
     // registrant verification

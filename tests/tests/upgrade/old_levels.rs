@@ -1,11 +1,14 @@
 //! Data below the oldest served level is replayed by its own rules, and rises by itself. `tests/kept/crashes/write.py` says
 //! what the archives of killed nodes contain.
 
-use super::released_data::{self, assert_contains, tar};
+use super::{
+    before_feature_levels::use_ports,
+    released_data::{self, assert_contains, tar},
+};
 use crate::disk::data_repair::assert_sound;
 use registry::engine::feature_level::OLDEST_SERVED;
 use serde_json::Value;
-use std::{fs, path::Path, process::Command, time::Duration};
+use std::{fs, path::Path, process::Command, sync::Arc, time::Duration};
 use tempfile::TempDir;
 use test_support::{by_size, is_full_size};
 use tests::{
@@ -40,8 +43,7 @@ fn bootstrap(dir: &Path, line: &str, new: &Path) -> Value {
 /// The level in the state of a new cluster that has not run yet.
 fn stored_level(new: &Path, answer: &Value) -> u8 {
     let disk = storage::DirDisk::open(&new.join(format!("node-{}/main", answer["first_node"]))).unwrap();
-    let store =
-        storage::Store::open(std::sync::Arc::new(disk), registry::engine::tables::ALL, Default::default());
+    let store = storage::Store::open(Arc::new(disk), registry::engine::tables::ALL, Default::default());
     registry::engine::feature_level::current(&store.unwrap().view()).unwrap()
 }
 
@@ -102,7 +104,7 @@ fn the_archive_of_each_level_is_restored_to_each_second_and_rises() {
         assert!(restores.len() > 20);
 
         // The last one replays the whole archive.
-        for (instant, expected) in restores.iter().rev().step_by(by_size(20, 1)) {
+        for (instant, expected) in restores.iter().rev().step_by(by_size(9, 1)) {
             let new = TempDir::new().unwrap();
             let line = format!("backup restore --from backup --keys exported.keys --at {instant}");
             let restored = bootstrap(dir.path(), &line, new.path());
@@ -112,20 +114,23 @@ fn the_archive_of_each_level_is_restored_to_each_second_and_rises() {
     }
 }
 
-/// A new cluster that got its level in the recovery takes writes, and its backups can be restored.
+/// A new cluster that got its level in the recovery takes writes, and makes a backup that can be restored.
 #[test]
 fn a_cluster_that_rose_in_its_recovery_works() {
-    let _lock = released_data::lock();
     for level in if is_full_size() { &LEVELS[..] } else { &LEVELS[1..2] } {
         let dir = TempDir::new().unwrap();
         let answers = unpack(*level, dir.path());
-        let registry = TestCluster::start_with_data(1, 0, |new| {
-            bootstrap(dir.path(), "cluster recover --from node-1 --yes", new);
-        });
+        let mut registry = TestCluster::with_data(1, 0, |_| {});
+        use_ports(dir.path(), &registry.ports);
+        let recovered = bootstrap(dir.path(), "cluster recover --from node-1 --yes", &registry.data_dir);
+        registry.id_offset = recovered["first_node"].as_u64().unwrap() - 1;
+        registry.start_node(1);
+
         assert_has_written(&registry, &answers);
         registry.session(1, "alpha").register("after.example");
         assert_sound(&registry);
         admin(&registry, "backup create");
+        admin(&registry, &format!("backup verify --keys {}", dir.path().join("exported.keys").display()));
     }
 }
 
@@ -158,6 +163,12 @@ fn below_the_oldest_level_a_node_serves_nobody_and_a_majority_raises_it() {
     assert_eq!(admin_json(&registry, "cluster status")["level"], OLDEST_SERVED);
 }
 
+fn log_end(registry: &TestCluster, node: u64) -> Option<u64> {
+    let disk = upgrade::OverlayDisk::open_dir(&registry.node_dir(node).join("main")).ok()?;
+    let (_, last) = storage::Log::open(Arc::new(disk)).ok()?.bounds().ok()?;
+    last.map(|(index, _)| index)
+}
+
 #[test]
 fn three_voters_of_0_8_0_that_stopped_at_different_entries_lose_nothing() {
     if !is_built("0.8.0") {
@@ -170,10 +181,12 @@ fn three_voters_of_0_8_0_that_stopped_at_different_entries_lose_nothing() {
     let followers: Vec<u64> = registry.nodes().filter(|node| *node != leader).collect();
     registry.terminate_node(followers[0]);
     load.wait_for(30, &registry);
-    // The leader goes on appending entries that nobody else gets.
     registry.kill(followers[1]);
-    let applied = |registry: &TestCluster| registry.try_admin(leader, &["cluster", "status", "--json"]).1;
-    println!("{}", applied(&registry));
+    // The leader goes on appending entries that nobody else gets.
+    registry.wait_until("the three logs end at different entries", || {
+        let ends = [followers[0], followers[1], leader].map(|node| log_end(&registry, node));
+        ends[0].is_some() && ends[0] < ends[1] && ends[1] < ends[2]
+    });
     registry.kill(leader);
     let created = load.stop();
 

@@ -186,6 +186,10 @@ pub fn assert_contains(new: &Value, old: &Value, path: &str) {
                 assert_contains(found, value, &format!("{path}.{key}"));
             }
         }
+        // A raise gives administrators the permissions that came with its levels.
+        (Value::Array(new), Value::Array(old)) if path.ends_with(".permissions") => {
+            assert!(old.iter().all(|permission| new.contains(permission)), "{path}: {new:?}");
+        }
         (Value::Array(new), Value::Array(old)) => {
             assert_eq!(new.len(), old.len(), "{path}");
             new.iter()
