@@ -171,6 +171,7 @@ fn upgrade_blocker(member: &MemberStatus, level: u8) -> Option<String> {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct HoldUpgrade {
+    /// `false` ends the hold.
     pub is_held: bool,
 }
 
@@ -190,6 +191,7 @@ impl Workflow for HoldUpgrade {
 pub struct KeepFormerDefault {
     /// As in the status of the upgrade, such as `authinfo_reset:example`.
     pub setting: String,
+    /// `false` lets the raise replace it.
     pub is_kept: bool,
 }
 

@@ -38,9 +38,9 @@ const WITHOUT_COMMAND: [&str; 10] = [
 ];
 
 /// Operations whose command needs a long history: a sent mail, a month with charges, a proposal of a colleague, members
-/// that all answer, a published delegation, a confirmed registry lock, an alarm, a defect, or a bank statement. `duty/set-sftp` needs OpenPGP
+/// that all answer, an upgrade, a published delegation, a confirmed registry lock, an alarm, a defect, or a bank statement. `duty/set-sftp` needs OpenPGP
 /// keys, and has the command of `duty/set-icann-api`.
-const NOT_REACHED: [&str; 12] = [
+const NOT_REACHED: [&str; 14] = [
     "alarm/close",
     "zone/release",
     "data/repair",
@@ -53,6 +53,8 @@ const NOT_REACHED: [&str; 12] = [
     "money/import",
     "disclosure/approve",
     "cluster/upgrade",
+    "cluster/hold-upgrade",
+    "cluster/keep-default",
 ];
 
 /// Commands that only record that a query was made. Their rule does not decide who may send the query.

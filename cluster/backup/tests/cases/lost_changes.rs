@@ -75,7 +75,7 @@ async fn counters_jump_at_the_first_level_and_further_in_a_second_restore() {
             header.index >= last.index + 20 && header.next_id > last.next_id,
             "{header:?} after {last:?}"
         );
-        assert_eq!(view.row_keys(&SKIPPED_NUMBERS, ..).count(), 0, "the table needs a later level");
+        assert_eq!(view.row_keys(&SKIPPED_NUMBERS, ..).count(), 2, "the restore has raised the level first");
         last = header;
     }
 }

@@ -118,10 +118,10 @@ async fn the_guard_files_of_0_9_0_are_neither_written_nor_read() {
         bucket.put(guard, "\"this cluster's newer backups need namingo-admin 0.8.0 or later\"\n").await;
     }
 
-    machine.write(START + DAY_MS + 1, 2);
-    machine.image.archive(&bucket.location(), false).await.unwrap();
+    // Pruning keeps the two newest backups.
+    write_and_back_up(&bucket, &mut machine, 2).await;
     let catalog = bucket.catalog().await;
-    assert_eq!((catalog.backups.len(), catalog.damaged.len()), (2, 0));
+    assert_eq!((catalog.backups.len(), catalog.damaged.len()), (3, 0));
     assert!(verify(&catalog, None).await.unwrap().damage.is_empty());
     assert_eq!(load(&bucket, None, None).await, Ok(key(&machine.image.header)));
 
