@@ -70,7 +70,7 @@ impl Rule for ApprovalSettingsSet {
     }
 }
 
-/// Writes the settings of a new registry. An upgraded one keeps all off, because its scripts may rely on that.
+/// Writes the settings of a new registry. An older one gets `registrar_access` with level 10.
 pub(crate) fn set_defaults(ctx: &mut RuleContext<'_>) -> Result<(), StorageError> {
     if !Feature::RegistrarAccessApproval.is_on(ctx)? {
         return Ok(());

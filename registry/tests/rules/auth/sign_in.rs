@@ -343,6 +343,8 @@ fn the_address_of_a_colleague_needs_approval_and_confirmation() {
 #[test]
 fn staff_need_approval_to_invite_a_user_again_who_has_a_second_factor() {
     let fixture = with_ada(Role::Owner);
+    // This would guard every invitation.
+    fixture.operate(set_approval(Some(false), None));
     for name in ["max", "kim"] {
         fixture.operate(add(name, Role::Administrator));
     }

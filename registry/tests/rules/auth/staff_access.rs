@@ -86,7 +86,7 @@ fn token_actor(fixture: &Fixture, secret: &str) -> Actor {
 }
 
 #[test]
-fn a_new_registry_guards_access_and_an_upgraded_one_does_not() {
+fn a_new_registry_guards_access_and_an_upgraded_one_does_from_level_10() {
     let new = Fixture::empty();
     new.operate(raise_level(NEWEST));
     new.operate(create_repository("main", "NAMINGO"));
@@ -96,10 +96,13 @@ fn a_new_registry_guards_access_and_an_upgraded_one_does_not() {
     );
 
     let upgraded = with_staff(Fixture::at_level(4));
-    upgraded.operate(raise_level(NEWEST));
+    upgraded.operate(raise_level(9));
     assert_eq!(settings(&upgraded.view()).unwrap(), ApprovalSettings::default());
     upgraded.done(&staff("ada"), issue(token("shop", &[])));
     assert_eq!(notices(&upgraded), [CredentialKind::Token], "the registrar is told without the setting, too");
+
+    upgraded.operate(raise_level(10));
+    assert_eq!(upgraded.refused(&staff("ada"), issue(token("other", &[]))), Refusal::ApprovalRequired);
 }
 
 #[test]
@@ -154,7 +157,7 @@ fn revoking_never_waits() {
 fn histories_say_which_tokens_staff_made_before_and_after_the_upgrade() {
     let fixture = with_staff(Fixture::at_level(4));
     fixture.done(&staff("ada"), issue(token("old", &[])));
-    fixture.operate(raise_level(NEWEST));
+    fixture.operate(raise_level(9));
     fixture.done(&staff("ada"), issue(token("new", &[])));
     fixture.operate(issue(token("root", &[])));
 

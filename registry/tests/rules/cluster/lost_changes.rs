@@ -231,7 +231,7 @@ fn an_approved_erasure_is_repeated_unless_the_contact_is_in_use_again() {
 
 #[test]
 fn an_approval_setting_that_was_turned_on_is_repeated() {
-    let mut restore = Restore::after(|fixture| drop(fixture.operate(set_approval(None, Some(true)))));
+    let mut restore = Restore::after(|fixture| drop(fixture.operate(set_approval(Some(false), Some(true)))));
     restore.lose_all([set_approval(Some(true), Some(false))]);
     let lines = restore.repeat();
     assert_eq!(lines.len(), 2, "{lines:?}");
