@@ -102,7 +102,7 @@ fn a_new_registry_guards_access_and_an_upgraded_one_does_from_level_10() {
     assert_eq!(notices(&upgraded), [CredentialKind::Token], "the registrar is told without the setting, too");
 
     upgraded.operate(raise_level(10));
-    assert_eq!(upgraded.refused(&staff("ada"), issue(token("other", &[]))), Refusal::ApprovalRequired);
+    assert_waits(&upgraded, issue(token("other", &[])));
 }
 
 #[test]

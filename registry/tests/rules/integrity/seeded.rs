@@ -25,7 +25,7 @@ use registry::{
     domain,
     engine::{
         apply::{CommittedEntry, apply_batch},
-        feature_level::NEWEST,
+        feature_level::OLDEST_SERVED,
         journal,
         scheduler::{TICK_MAX, TaskTarget},
         tables::{
@@ -360,7 +360,8 @@ impl Cluster {
         }
         let now = Timestamp(nodes[0].view().header().state_time);
         let mut cluster = Cluster { nodes, now, follower: ZoneFollower::default() };
-        cluster.run(&operator(), raise_level(NEWEST));
+        // The next raise would run the overdue tasks, whose rows a site may be about.
+        cluster.run(&operator(), raise_level(OLDEST_SERVED));
         cluster
     }
 

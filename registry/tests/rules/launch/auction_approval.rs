@@ -26,6 +26,7 @@ fn contested() -> (Fixture, [[u64; 2]; 3]) {
 #[test]
 fn the_surplus_of_a_day_adds_up_under_the_setting() {
     let (fixture, [a, b, c]) = contested();
+    fixture.operate(set_approval(Some(false), None));
     fixture.done(&staff("ada"), allocate("a.example", a[0], "9000.00 EUR"));
     fixture.operate(set_approval(Some(true), None));
 
