@@ -11,7 +11,20 @@ use tests::{
 /// Runs the script as dpkg does before it unpacks anything. `systemctl` and `admin` are the shell lines that stand for
 /// those programs. Returns the refusal.
 fn preinst(installed: &str, systemctl: &str, admin: &str) -> Option<String> {
+    preinst_with_partitions(&[], installed, systemctl, admin)
+}
+
+fn preinst_with_partitions(
+    partitions: &[&str],
+    installed: &str,
+    systemctl: &str,
+    admin: &str,
+) -> Option<String> {
     let dir = tempfile::tempdir().unwrap();
+    for partition in partitions {
+        fs::create_dir(dir.path().join(partition)).unwrap();
+        fs::write(dir.path().join(partition).join("node-4.sock"), "").unwrap();
+    }
     for (name, line) in [("systemctl", systemctl), ("namingo-admin", admin)] {
         let path = dir.path().join(name);
         fs::write(&path, format!("#!/bin/sh\n{line}\n")).unwrap();
@@ -19,7 +32,9 @@ fn preinst(installed: &str, systemctl: &str, admin: &str) -> Option<String> {
     }
     let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("../packaging/preinst");
     let path = format!("{}:{}", dir.path().display(), env::var("PATH").unwrap());
-    let ran = Command::new(script).args(["upgrade", installed]).env("PATH", path).output().unwrap();
+    let mut command = Command::new(script);
+    command.args(["upgrade", installed]).env("PATH", path).env("NAMINGO_SOCKET_DIR", dir.path());
+    let ran = command.output().unwrap();
     (!ran.status.success()).then(|| printed(&ran))
 }
 
@@ -50,6 +65,11 @@ fn only_a_running_node_below_the_oldest_level_is_refused() {
     assert_eq!(preinst("0.9.0", "true", &at(OLDEST_SERVED)), None);
     assert_eq!(preinst("0.8.0", "exit 3", &old), None, "the node is stopped");
     assert_eq!(preinst(env!("CARGO_PKG_VERSION"), "true", "false"), None);
+
+    let by_partition = format!("case $2 in */old) {old} ;; */new) {} ;; esac", at(OLDEST_SERVED));
+    assert_eq!(preinst_with_partitions(&["new"], "0.9.0", "true", &by_partition), None);
+    let refusal = preinst_with_partitions(&["new", "old"], "0.9.0", "true", &by_partition).unwrap();
+    assert!(refusal.contains("uses feature level 8"), "{refusal}");
 }
 
 #[test]
