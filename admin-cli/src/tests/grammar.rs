@@ -154,17 +154,6 @@ fn a_guess_names_no_command_that_only_sounds_alike() {
 }
 
 #[test]
-fn a_note_can_be_given_as_a_reason() {
-    for command in ["registrar suspend alpha", "registrar freeze alpha", "tld reserve example nic"] {
-        let parse = |flag: &str| {
-            let line = format!("namingo-admin {command} {flag} text");
-            format!("{:?}", Cli::try_parse_from(line.split(' ')).unwrap())
-        };
-        assert_eq!(parse("--reason"), parse("--note"));
-    }
-}
-
-#[test]
 fn the_parser_names_a_similar_command_only_for_a_typo() {
     let message = |word: &str| {
         let mut error = command_line().try_get_matches_from(["namingo-admin", word]).unwrap_err();

@@ -152,7 +152,7 @@ pub struct GeneratedPrimaries {
     pub at: Timestamp,
     /// Each with its `dns` address. `None`: the user has chosen the addresses.
     pub nodes: Option<BTreeMap<u64, String>>,
-    /// What their host names were resolved to. Version 0.6.0 doesn't record that.
+    /// What their host names were resolved to. A record from 0.6.0 lacks that.
     pub chosen: Option<ChosenPrimaries>,
     /// Whether `chosen` still holds. Only an observation has it.
     pub chosen_check: Option<Probe>,

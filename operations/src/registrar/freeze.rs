@@ -21,7 +21,7 @@ pub struct FreezeRegistrar {
     pub handle: String,
     /// Shown to operators only, at most 255 characters
     #[serde(default)]
-    #[arg(long, alias = "reason", value_name = "TEXT", default_value = "", hide_default_value = true)]
+    #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     pub note: String,
 }
 

@@ -86,9 +86,6 @@ impl CertificateFile {
 
 /// Creates or replaces a file that only its owner can read.
 pub(crate) fn write_secret(path: &Path, bytes: &[u8]) -> Result<(), AcmeError> {
-    // A crash of 0.6.0 may have left a key under this name.
-    let _ = fs::remove_file(path.with_added_extension("draft"));
-
     durable::create_private_dir_all(path.parent().unwrap_or(Path::new(".")))
         .and_then(|()| durable::replace(path, bytes, durable::PRIVATE_MODE))
         .map_err(AcmeError::file(path))

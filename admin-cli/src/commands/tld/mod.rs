@@ -174,7 +174,7 @@ pub struct ReserveArgs {
     #[command(flatten)]
     names: LabelArgs,
     /// A remark for operators, not public
-    #[arg(long, alias = "reason", default_value = "", hide_default_value = true)]
+    #[arg(long, default_value = "", hide_default_value = true)]
     note: String,
 }
 
