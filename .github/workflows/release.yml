@@ -56,7 +56,7 @@ jobs:
       - run: tests/scripts/build-old-version "$(grep -rhoP 'const LAST_RELEASE.*"\K[0-9.]+' tests/src)"
       - run: tests/scripts/build-old-version 0.8.0
       - run: >-
-          tests/run --test system -- mixed_cluster:: old_level last_release_began
+          tests/run --test system -- mixed_cluster:: old_level last_release
           a_restored_cluster_upgrades voters_get_a_lost_or_damaged a_full_disk_stops_acknowledging
 
   full-size:

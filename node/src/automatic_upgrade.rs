@@ -8,12 +8,11 @@ use crate::{
 use job::{JobProgress, JobSpec};
 use operations::UpgradeStatus;
 use registry::{
-    Backend, Command, Freshness, Timestamp,
+    Backend, Command, Freshness,
     cluster::upgrade::{self, UpgradeNote},
     engine::feature_level::{self, LevelRaise},
 };
 use std::{sync::Arc, time::Duration};
-use storage::Read;
 
 const NAME: &str = "upgrade";
 /// Each attempt to raise the level makes a full backup, so a failed one is not repeated soon.
@@ -75,22 +74,18 @@ impl AutomaticUpgrade {
         }
 
         // A new leader may not have applied the last hold yet.
-        let view = cluster.view(Freshness::Linearizable).await?;
-        let due = upgrade::due(&view)?;
-        let now = Timestamp(view.header().state_time);
-        drop(view);
+        let has_begun = upgrade::due(&cluster.view(Freshness::Linearizable).await?)?.is_some();
         let Some(upgrade) = self.fleet.cluster_status(&[]).await.upgrade else { return Ok(None) };
 
         let can_wait = upgrade.outdated.is_empty() && upgrade.has_backups;
-        if due.is_some() && !can_wait {
+        if has_begun && !can_wait {
             self.jobs.execute(UpgradeNote::Ready.remove()).await?;
         }
         // A silent member doesn't end the wait, since every restart would. But it may run the old version.
-        if due.is_none() && can_wait && upgrade.silent.is_empty() {
+        if !has_begun && can_wait && upgrade.silent.is_empty() {
             self.jobs.execute(UpgradeNote::Ready.write(NO_NODE)).await?;
         }
 
-        let is_over = due.is_some_and(|due| due <= now);
-        Ok((is_over && upgrade.obstacle().is_none()).then_some(upgrade))
+        Ok((upgrade.is_due && upgrade.obstacle().is_none()).then_some(upgrade))
     }
 }

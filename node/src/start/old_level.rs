@@ -15,6 +15,8 @@ use tokio::time::sleep;
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// The pause after an attempt, which asks all members.
 const RETRY_INTERVAL: Duration = Duration::from_millis(500);
+/// The pause after a raise that has failed, which may have left an entry in the log.
+const FAILURE_INTERVAL: Duration = Duration::from_secs(10);
 /// A member that takes longer to answer is away.
 const STATUS_TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -55,7 +57,8 @@ pub async fn wait_until_raised(jobs: &Jobs) -> NodeResult {
             );
             logged = reason;
         }
-        sleep(RETRY_INTERVAL).await;
+        let has_failed = matches!(error, RaiseError::Command(_));
+        sleep(if has_failed { FAILURE_INTERVAL } else { RETRY_INTERVAL }).await;
     }
 }
 

@@ -18,6 +18,8 @@ pub struct UpgradeStatus {
     pub to: u8,
     /// The earliest time at which the level rises by itself.
     pub due: DateTime,
+    /// Whether that time has come.
+    pub is_due: bool,
     /// The members that can't read the new level.
     pub outdated: Vec<u64>,
     /// The members that don't answer.
@@ -52,9 +54,11 @@ impl UpgradeStatus {
             members.iter().filter(|member| is_wanted(member)).map(|member| member.id).collect()
         };
         let now = Timestamp(view.header().state_time);
+        let due = upgrade::due(view)?.unwrap_or(now.plus_days(WAIT_DAYS));
         Ok(Some(UpgradeStatus {
             to,
-            due: DateTime(upgrade::due(view)?.unwrap_or(now.plus_days(WAIT_DAYS))),
+            due: DateTime(due),
+            is_due: due <= now,
             outdated: ids(&|member| member.reads.is_some_and(|reads| reads < to)),
             silent: ids(&|member| member.reads.is_none()),
             has_backups,
@@ -78,6 +82,7 @@ impl UpgradeStatus {
     /// When the level rises by itself, or why it doesn't, as a sentence.
     pub fn summary(&self) -> String {
         let state = match self.obstacle() {
+            None if self.is_due => "is due, and waits for a full backup".to_owned(),
             None => format!("finishes by itself after {} and a full backup", self.due.0),
             Some(UpgradeObstacle::Hold) => "is on hold".to_owned(),
             Some(UpgradeObstacle::OutdatedMembers) => {

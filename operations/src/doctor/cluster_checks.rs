@@ -107,6 +107,7 @@ fn awaited(AwaitedNode { id, role, .. }: &AwaitedNode) -> DoctorFinding {
 
 fn upgrade(upgrade: &UpgradeStatus) -> DoctorFinding {
     let step = match upgrade.obstacle() {
+        None if upgrade.is_due => "If this lasts, `namingo-admin jobs status` says why.",
         None => return Upgrade.finding(FindingStatus::Ok, "", upgrade.summary()),
         Some(UpgradeObstacle::Hold) => "To let it finish, run `namingo-admin cluster upgrade --resume`.",
         Some(UpgradeObstacle::OutdatedMembers) => "Start all nodes with this version.",

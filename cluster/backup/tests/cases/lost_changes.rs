@@ -6,6 +6,7 @@ use config::paths;
 use registry::{
     Command, Timestamp,
     auth::api_token::{ApiTokenCreate, ApiTokenRevoke},
+    cluster::upgrade::UpgradeNote,
     crypto::{
         password_hash,
         seal::{Keys, SECRET_LEN},
@@ -78,6 +79,18 @@ async fn counters_jump_at_the_first_level_and_further_in_a_second_restore() {
         assert_eq!(view.row_keys(&SKIPPED_NUMBERS, ..).count(), 2, "the restore has raised the level first");
         last = header;
     }
+}
+
+#[tokio::test]
+async fn a_restore_ends_the_wait_for_a_raise_but_no_hold() {
+    let mut harness = Harness::at_newest_level();
+    harness.run(UpgradeNote::Ready.write(0));
+    harness.run(UpgradeNote::Hold.write(1));
+    harness.back_up().await;
+
+    let view = harness.state_of("new", &harness.restore("new", None).await.unwrap());
+    assert_eq!(UpgradeNote::Ready.find(&view).unwrap(), None);
+    assert!(UpgradeNote::Hold.find(&view).unwrap().is_some());
 }
 
 #[tokio::test]
