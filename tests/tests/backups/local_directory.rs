@@ -66,6 +66,8 @@ fn backups_of_0_2_0_are_restored_continued_and_pruned_without_a_gap() {
     // as 0.2.0 restored it
     assert_eq!(shell.restore("old", "")["digest"], "3e7e0720c7b85e97696025cfcef4d560");
 
+    // Otherwise the next raise would make another backup.
+    admin(&registry, "cluster upgrade --hold");
     admin(&registry, "clock advance 1h");
     admin(&registry, "tld create third --minimum-data");
     admin(&registry, "clock advance 1h");
@@ -85,7 +87,8 @@ fn backups_of_0_2_0_are_restored_continued_and_pruned_without_a_gap() {
         list.iter().map(|backup| backup["time"].as_str().unwrap()[..10].to_owned()).collect::<Vec<_>>()
     };
     for (days, expected) in [
-        ("20d", vec!["2027-01-10", "2027-01-30"]),
+        // the raise to level 9 has begun a history, with a second backup
+        ("20d", vec!["2027-01-10", "2027-01-10", "2027-01-30"]),
         // the window of 30 days begins on 20 January
         ("20d", vec!["2027-01-10", "2027-01-30", "2027-02-19"]),
         ("11d", vec!["2027-01-30", "2027-02-19", "2027-03-02"]),
