@@ -1,7 +1,7 @@
 //! The command tree has one grammar: `NOUN list`, `NOUN show`, `NOUN history`, and the same options for every list.
 
-use crate::{Cli, command_line, guesses};
-use clap::{Args, Command, Parser};
+use crate::{command_line, guesses};
+use clap::{Args, Command};
 
 /// Commands with subcommands that are no kind of object, by reason.
 const NO_OBJECTS: [(&str, &[&str]); 4] = [
