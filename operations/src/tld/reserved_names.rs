@@ -49,8 +49,7 @@ impl From<ReservationKind> for tld::ReservationType {
     }
 }
 
-/// Reserves or blocks labels. One that is already reserved or blocked gets the new note. Registered domains stay
-/// registered.
+/// Reserves or blocks labels. Each keeps its price class, and registered domains stay registered.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ReserveLabels {
@@ -62,7 +61,7 @@ pub struct ReserveLabels {
     /// The labels, without the TLD; at most 1000.
     #[serde(deserialize_with = "crate::any_script::a_labels")]
     pub labels: Vec<String>,
-    /// A note for staff.
+    /// A note for staff. Without one, each label keeps the note that it has.
     #[serde(default)]
     pub note: String,
 }

@@ -278,6 +278,7 @@ features! {
     TldDeletionSaysToWait = 9, "If only its published zone keeps a TLD from being deleted, the refusal says to wait.";
 
     SafeDefaults = 10, "A raise replaces the former defaults that staff don't keep, and ends the notes about the upgrade.";
+    ReservationsKeepNotes = 10, "A name that is reserved or blocked without a note keeps the note that it has.";
 }
 
 impl Feature {

@@ -173,7 +173,7 @@ pub struct LabelArgs {
 pub struct ReserveArgs {
     #[command(flatten)]
     names: LabelArgs,
-    /// A remark for operators, not public
+    /// A remark for operators, not public. Without one, each name keeps the note that it has
     #[arg(long, default_value = "", hide_default_value = true)]
     note: String,
 }

@@ -3,7 +3,7 @@
 
 use super::{list_versions::record_history, staged_list_upload};
 use crate::{
-    TldId,
+    Feature, TldId,
     billing::STANDARD,
     domain,
     engine::{
@@ -64,6 +64,7 @@ pub struct ReserveLabel {
     pub tld: String,
     pub label: String,
     pub kind: ReservationType,
+    /// Empty: the label keeps its note.
     pub note: String,
 }
 
@@ -94,8 +95,7 @@ impl Rule for ReserveLabel {
         format!("{}.{}", self.label, self.tld)
     }
 
-    /// A label that already has this reservation keeps its date and gets the new note. The name may be registered; the reply
-    /// says so.
+    /// A label that already has this reservation keeps its date. The name may be registered; the reply says so.
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         let (key, name) = find(ctx, &self.tld, &self.label)?;
         if self.note.chars().count() > NOTE_MAX {
@@ -105,7 +105,13 @@ impl Rule for ReserveLabel {
         let old = ctx.get(&LABEL_ENTRY, &key)?;
         let since = old.as_ref().map_or(ctx.at, |old| old.since);
         let class = old.as_ref().and_then(|old| old.class.clone());
-        let entry = LabelEntry { kind: Some(self.kind), since, note: self.note.clone(), class };
+        let mut entry = LabelEntry { kind: Some(self.kind), since, note: self.note.clone(), class };
+        if let Some(old) = &old
+            && self.note.is_empty()
+            && Feature::ReservationsKeepNotes.is_on(ctx)?
+        {
+            entry.note.clone_from(&old.note);
+        }
         match old {
             Some(LabelEntry { kind: Some(kind), .. }) if kind != self.kind => {
                 return Err(Refusal::AlreadyListed { name: name.to_string(), kind }.into());

@@ -90,6 +90,25 @@ fn reservation_reports_a_registered_name_and_keeps_its_time() {
 }
 
 #[test]
+fn a_reservation_without_a_note_keeps_the_earlier_one() {
+    for kind in [ReservationType::Reserved, ReservationType::Blocked] {
+        for (level, expected) in [(9, ""), (10, "ministry")] {
+            let fixture = Fixture::at_level(level);
+            let note_after = |note: &str| {
+                let reserve =
+                    ReserveLabel { tld: "example".into(), label: "army".into(), kind, note: note.into() };
+                fixture.operate(Command::ReserveLabel(reserve));
+                let zone = fixture.stored_tld("example");
+                tld::label_entry(&fixture.view(), &zone, &name("army.example")).unwrap().unwrap().note
+            };
+            assert_eq!(note_after("ministry"), "ministry");
+            assert_eq!(note_after(""), expected);
+            assert_eq!(note_after("court order"), "court order");
+        }
+    }
+}
+
+#[test]
 fn label_reservations_are_refused() {
     assert_cases(labels());
 }
