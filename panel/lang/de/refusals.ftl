@@ -37,6 +37,7 @@ refusal-too-many-bulk-jobs = Es laufen bereits { $max } Massenaktionen. Warten S
 refusal-program-cannot-approve = { $name } ist das Konto eines Programms und kann nichts genehmigen. Bitten Sie eine andere Person darum.
 refusal-own-removal = Dieser Antrag entzieht oder beschränkt Ihren eigenen Zugang. Sie können ihn daher nicht ablehnen. Bitten Sie eine andere Person darum.
 refusal-unsafe-rename = Andere Domains hängen von diesem Nameserver ab. Wählen Sie einen Namen unter einer Ihrer eigenen Domains oder unter sacrificial.invalid (RFC 9874).
+refusal-only-owner = Niemand sonst könnte Ihre Benutzer verwalten. Geben Sie zuerst einer anderen Person Ihre Rolle.
 refusal-own-suspension = Sie können sich nicht selbst sperren. Bitten Sie eine andere Person darum.
 refusal-suspended-by-other = Eine andere Person hat { $name } gesperrt. Bitten Sie diese oder die Registry, die Sperre aufzuheben.
 refusal-registrant-approved = In dieser TLD gibt die Registry Inhaber frei. Nur sie kann einen ersetzen oder umbenennen. Wenden Sie sich wegen { $object } an sie.

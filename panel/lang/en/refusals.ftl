@@ -39,6 +39,7 @@ refusal-too-many-bulk-jobs = { $max } bulk actions are running already. Wait unt
 refusal-program-cannot-approve = { $name } is a program’s account, which can’t approve anything. Ask a colleague.
 refusal-own-removal = This request removes or reduces your own access, so you can’t reject it. Ask its author or a colleague.
 refusal-unsafe-rename = Other domains depend on this name server. Rename it only below one of your own domains, or below sacrificial.invalid (RFC 9874).
+refusal-only-owner = Nobody else could manage your users. First make a colleague an owner.
 refusal-own-suspension = You can’t suspend yourself. Ask a colleague.
 refusal-suspended-by-other = Someone else suspended { $name }. Ask them or the registry to lift the suspension.
 refusal-registrant-approved = The registry approves registrants in this TLD, so only it can replace or rename one. Ask the registry about { $object }.

@@ -37,6 +37,7 @@ refusal-too-many-bulk-jobs = { $max } actions groupées sont déjà en cours. At
 refusal-program-cannot-approve = { $name } est le compte d’un programme, qui ne peut rien approuver. Demandez à un collègue.
 refusal-own-removal = Cette demande supprime ou réduit votre propre accès. Vous ne pouvez donc pas la rejeter. Demandez à son auteur ou à un collègue.
 refusal-unsafe-rename = D’autres domaines dépendent de ce serveur de noms. Renommez-le uniquement sous l’un de vos domaines, ou sous sacrificial.invalid (RFC 9874).
+refusal-only-owner = Personne d’autre ne pourrait gérer vos utilisateurs. Donnez d’abord votre rôle à un collègue.
 refusal-own-suspension = Vous ne pouvez pas vous suspendre vous-même. Demandez à un collègue.
 refusal-suspended-by-other = Une autre personne a suspendu { $name }. Demandez-lui, ou au registre, de lever la suspension.
 refusal-registrant-approved = Dans ce TLD, le registre approuve les titulaires. Lui seul peut en remplacer ou en renommer un. Contactez-le au sujet de { $object }.

@@ -37,6 +37,7 @@ refusal-too-many-bulk-jobs = Er lopen al { $max } bulkacties. Wacht tot er een k
 refusal-program-cannot-approve = { $name } is het account van een programma en kan niets goedkeuren. Vraag het een collega.
 refusal-own-removal = Dit verzoek beëindigt of beperkt uw eigen toegang, dus u kunt het niet afwijzen. Vraag het de aanvrager of een collega.
 refusal-unsafe-rename = Andere domeinen zijn afhankelijk van deze nameserver. Kies een naam onder een van uw eigen domeinen of onder sacrificial.invalid (RFC 9874).
+refusal-only-owner = Niemand anders zou uw gebruikers kunnen beheren. Geef eerst een collega uw rol.
 refusal-own-suspension = U kunt uzelf niet schorsen. Vraag het een collega.
 refusal-suspended-by-other = Iemand anders heeft { $name } geschorst. Vraag diegene of de registry om de schorsing op te heffen.
 refusal-registrant-approved = In deze TLD keurt de registry houders goed. Alleen zij kan een houder vervangen of hernoemen. Neem contact op over { $object }.

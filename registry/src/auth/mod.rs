@@ -231,6 +231,27 @@ fn load_managed(ctx: &RuleContext<'_>, name: &str) -> Result<User, RuleError> {
     }
 }
 
+/// Checks that a registrar's user leaves somebody who can manage its users. Staff need not, because the only owner may
+/// be a thief, and they can invite another.
+///
+/// # Errors
+/// [`Refusal::OnlyOwner`]
+fn ensure_owner_remains(ctx: &RuleContext<'_>, old: &User, new: &User) -> Result<(), RuleError> {
+    let Some(registrar) = ctx.by.registrar() else { return Ok(()) };
+    let loses_right = old.can_invite(ctx, ctx.at)? && !new.can_invite(ctx, ctx.at)?;
+    if !loses_right || !Feature::RegistrarsKeepAnOwner.is_on(ctx)? {
+        return Ok(());
+    }
+
+    for other in users_of_tenant(ctx, Some(registrar))? {
+        // An invitation may never be accepted, and its link can end with the inviter's access.
+        if other.name != old.name && other.can_invite(ctx, ctx.at)? && !other.is_only_invited(ctx)? {
+            return Ok(());
+        }
+    }
+    Err(Refusal::OnlyOwner.into())
+}
+
 /// The only function that writes a user's row and its indexes. `old` is `None` for a new user.
 fn write(ctx: &mut RuleContext<'_>, old: Option<&User>, new: &mut User) -> Result<(), StorageError> {
     if let Some(old) = old {

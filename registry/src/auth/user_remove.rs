@@ -1,6 +1,6 @@
 //! Removes a user: the name stays reserved, and all credentials are deleted.
 
-use super::{load_managed, panel_session, sign_in, write};
+use super::{ensure_owner_remains, load_managed, panel_session, sign_in, write};
 use crate::engine::{
     outcome::Reply,
     refusal::RuleError,
@@ -25,6 +25,7 @@ impl Rule for UserRemove {
         new.certificates.clear();
         new.unix_users.clear();
         (new.password, new.totp_secret) = (None, None);
+        ensure_owner_remains(ctx, &old, &new)?;
         write(ctx, Some(&old), &mut new)?;
         panel_session::end_all(ctx, &self.name)?;
         sign_in::store(ctx, &self.name, &sign_in::SignIn::default())?;

@@ -1,8 +1,8 @@
 //! Updates a user: role, end of access, language, and credentials for the operator's API.
 
 use super::{
-    CERTIFICATES_MAX, Role, UNIX_USERS_MAX, User, certificate_key, custom_roles::ensure_role_exists, invalid,
-    load_managed, unix_user_key, write,
+    CERTIFICATES_MAX, Role, UNIX_USERS_MAX, User, certificate_key, custom_roles::ensure_role_exists,
+    ensure_owner_remains, invalid, load_managed, unix_user_key, write,
 };
 use crate::{
     engine::{
@@ -90,6 +90,7 @@ impl Rule for UserUpdate {
         if new == old {
             return Err(Refusal::NothingToDo.into());
         }
+        ensure_owner_remains(ctx, &old, &new)?;
 
         write(ctx, Some(&old), &mut new)?;
         Ok(Reply::Ok)

@@ -279,6 +279,7 @@ features! {
 
     SafeDefaults = 10, "A raise replaces the former defaults that staff don't keep, and ends the notes about the upgrade.";
     ReservationsKeepNotes = 10, "A name that is reserved or blocked without a note keeps the note that it has.";
+    RegistrarsKeepAnOwner = 10, "The last of a registrar's users who can manage users can't give that up.";
 }
 
 impl Feature {

@@ -635,6 +635,7 @@ refusals! {
     PaymentDayInvalid =>
         "payment_day_invalid", 2004, None,
         "the day of a payment can't be in the future, or more than a year ago; check its year, or leave it out";
+    OnlyOwner => "only_owner", 2306, None, "nobody else could manage your users; first make a colleague an owner";
 }
 
 /// Why a rule stops early: a refusal, an outdated state (the accepting node then rebuilds the command), or a storage

@@ -58,7 +58,33 @@ pub fn refusals() -> Vec<Case> {
             Refusal::SuspendedByOther { name: "enno".into() },
         ),
         (fixture.refused(&staff("bob"), reject(number)), Refusal::OwnRemoval { number }),
+        (fixture.refused(&registrar_user("olga"), remove_user("olga")), Refusal::OnlyOwner),
     ]
+}
+
+#[test]
+fn a_registrars_only_owner_cannot_step_down() {
+    let olga = registrar_user("olga");
+    let with_owner = |level| {
+        let fixture = Fixture::at_level(level);
+        fixture.operate(add("olga", Role::Owner));
+        fixture
+    };
+    for command in [set_role("olga", Role::Reader), remove_user("olga")] {
+        with_owner(9).done(&olga, command.clone());
+        with_owner(10).operate(command.clone());
+
+        // None of these colleagues could take over.
+        let fixture = with_owner(10);
+        fixture.operate(add("enno", Role::Engineer));
+        fixture.operate(add("susi", Role::Owner));
+        fixture.operate(suspend_user("susi"));
+        fixture.operate(invite_new("ines", Role::Owner));
+        assert_eq!(fixture.refused(&olga, command.clone()), Refusal::OnlyOwner);
+
+        fixture.done(&olga, set_role("enno", Role::Owner));
+        fixture.done(&olga, command);
+    }
 }
 
 #[test]
