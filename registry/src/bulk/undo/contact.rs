@@ -1,6 +1,6 @@
 //! Undoes the changes of a contact. A deleted one is created again with its handle, while its former data is kept.
 
-use super::{Undo, UndoScopes, chain::Link};
+use super::{Undo, UndoScopes, chain::Link, transfer::is_pending};
 use crate::{
     ContactId, ObjectKind, RegistrarId,
     audit::{
@@ -90,6 +90,9 @@ impl Undo<'_> {
         let last_honest = self.last_honest(older, &DATA_CHANGES);
         self.plan.add(BulkField::ContactData, Target::FormerContact { key, sponsor, last_honest });
         self.inherit_statuses(&self.contact_links(changes), last, |it| it.statuses, &other_changes);
+        if is_pending(last.transfer.flatten()) && self.selects(deletion) {
+            self.plan.leave(BulkField::Transfer, LeftReason::TransferEnded);
+        }
         Ok(())
     }
 

@@ -28,7 +28,7 @@ pub(super) fn sets_authinfo(kinds: &[ChangeType]) -> bool {
     kinds.contains(&ChangeType::Authinfo) || kinds.contains(&ChangeType::Create)
 }
 
-fn is_pending(transfer: Option<Transfer>) -> bool {
+pub(super) fn is_pending(transfer: Option<Transfer>) -> bool {
     transfer.is_some_and(|it| it.status == TransferStatus::Pending)
 }
 
@@ -79,8 +79,14 @@ impl Undo<'_> {
         let Some(end) = transfers.next().filter(|link| link.is_selected && link.made_by.is_none()) else {
             return;
         };
+        // The registry cancels a transfer with a deletion or a lock, and undoing those doesn't bring it back.
         let is_refused = |it: Transfer| {
-            matches!(it.status, TransferStatus::ClientRejected | TransferStatus::ClientCancelled)
+            matches!(
+                it.status,
+                TransferStatus::ClientRejected
+                    | TransferStatus::ClientCancelled
+                    | TransferStatus::ServerCancelled
+            )
         };
         let request = transfers.find(|link| !is_pending(of(&link.before).2));
         if of(&end.after).2.is_some_and(is_refused) && !request.is_some_and(|link| link.is_selected) {

@@ -9,8 +9,12 @@ use crate::{
     zone::delegations::cds,
 };
 use registry::{
-    billing::Reconciliation, cases::Category, contact::ContactDelete, domain::TransferOp,
-    engine::tables::DELEGATION_CHANGES, types::authinfo::AuthProof,
+    billing::Reconciliation,
+    cases::Category,
+    contact::{ContactDelete, ContactTransfer},
+    domain::TransferOp,
+    engine::tables::DELEGATION_CHANGES,
+    types::authinfo::AuthProof,
 };
 
 /// Undoes everything twice. The second time must change nothing. Returns what the first has left.
@@ -207,6 +211,31 @@ fn a_rejected_transfer_and_a_cleared_authinfo_are_listed() {
     fixture.done(&ALPHA, edit_domain("b.test", |it| it.authinfo = Some(unset())));
 
     assert_eq!(undo_twice(&fixture), ["a.test transfer transfer_ended", "b.test authinfo authinfo_cleared"]);
+}
+
+#[test]
+fn a_transfer_that_a_deletion_has_cancelled_is_listed() {
+    let fixture = registry();
+    fixture.done(&staff(), edit_domain("b.example", |it| it.authinfo = Some(strong())));
+    fixture.done(&BETA, request_transfer("b.example"));
+    fixture.done(&ALPHA, create_contact(crate::fixture::contact("spare-1")));
+    fixture.done(&ALPHA, edit_contact("spare-1", |it| it.authinfo = Some(strong())));
+    let request = ContactTransfer { handle: "spare-1".into(), op: TransferOp::Request, proof: valid_proof() };
+    fixture.done(&BETA, Command::ContactTransfer(request));
+
+    fixture.advance(SECOND);
+    let since = Some(fixture.now());
+    fixture.done(&staff(), delete("b.example"));
+    fixture.done(&staff(), Command::ContactDelete(ContactDelete { handle: "spare-1".into() }));
+    let last_index = Some(fixture.view().header().index);
+    let selection = ChangeSelection { since, last_index, ..ChangeSelection::default() };
+
+    let work = BulkWork::Undo { selection, excluded: Vec::new() };
+    let (_, listed) = run(&fixture, &staff(), order(&fixture, work));
+    assert!(!fixture.stored_domain("b.example").stage.is_deleted());
+    for object in ["b.example", "spare-1"] {
+        assert!(listed.contains(&format!("{object} transfer transfer_ended")), "{listed:?}");
+    }
 }
 
 #[test]
