@@ -61,11 +61,14 @@ pub enum DutyCommand {
 #[derive(Debug, Subcommand)]
 pub enum SetCommand {
     /// The escrow agent. The first deposit is sent at once, and then one every night.
+    ///
+    /// The TLDs inside this one that have no escrow, such as com.example, get the same destination, if you give the host,
+    /// the user and all keys. Each has its own deposits.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin duty set escrow example --host sftp.agent.example --user example --host-key agent-host.pub \\\n      \
         --ssh-key id_ed25519 --recipient-key agent.asc --signing-key registry-secret.asc\n  \
         namingo-admin duty set escrow example --host-key new-host.pub")]
-    Escrow(Box<EscrowArgs>),
+    Escrow(Box<SftpArgs>),
     /// The server from which ICANN fetches the weekly thin deposit (BRDA).
     #[command(after_long_help = "Example:\n  \
         namingo-admin duty set brda example --weekday tuesday --host sftp.registry.example --user brda \\\n      \
@@ -94,15 +97,6 @@ pub struct ShowArgs {
     /// A date such as 2027-03-07, or a month such as 2027-03 [default: the latest]
     #[arg(long, value_name = "PERIOD")]
     period: Option<String>,
-}
-
-#[derive(Args, Debug)]
-pub struct EscrowArgs {
-    #[command(flatten)]
-    sftp: SftpArgs,
-    /// Do the same for the TLDs inside this one that have no escrow, such as com.example. Each gets its own deposits
-    #[arg(long)]
-    with_inner_tlds: bool,
 }
 
 #[derive(Args, Debug)]
@@ -197,7 +191,7 @@ const NOTHING: &str = "no destination is set: see `namingo-admin duty set --help
 impl SetCommand {
     async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
         let receipt = match self {
-            SetCommand::Escrow(escrow) => return escrow.run(client).await,
+            SetCommand::Escrow(sftp) => return set_escrow(client, sftp.request()?).await,
             SetCommand::Brda(brda) => {
                 let BrdaArgs { sftp, weekday } = *brda;
                 client.call(&SetSftpDestination { brda: true, weekday, ..sftp.request()? }).await?
@@ -217,38 +211,51 @@ impl SetCommand {
     }
 }
 
-impl EscrowArgs {
-    async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
-        let request = self.sftp.request()?;
-        let list = ListDuties { tld: Some(request.tld.clone()), days: Some(0) };
-        if !self.with_inner_tlds {
-            let mut output = CommandOutput::receipt(&client.call(&request).await?, IS_SET)?;
-            // The destination is set, even if this user may not list duties.
-            output.text.extend(
-                client
-                    .call(&list)
-                    .await
-                    .iter()
-                    .map(|view| render_without_escrow(view) + &expiring_keys(&view.destinations)),
-            );
-            return Ok(output);
-        }
-
-        let mut inner = client.call(&list).await?.without_escrow;
+/// Sets a TLD's escrow, and that of the TLDs inside it that have none.
+async fn set_escrow(client: &Client, request: SetSftpDestination) -> Result<CommandOutput, CliError> {
+    let list = ListDuties { tld: Some(request.tld.clone()), days: Some(0) };
+    // A user who may not list duties can still set the destination.
+    let before = client.call(&list).await;
+    let mut inner = Vec::new();
+    if let Ok(view) = &before
+        && is_whole(&request)
+    {
         let labels = |tld: &str| tld.trim_matches('.').split('.').count();
-        inner.retain(|tld| labels(tld) > labels(&request.tld));
-
-        // Each TLD may wait for an approval of its own.
-        let mut output = Submission::from_result(client.call(&request).await)?
-            .render(IS_SET, GeneratedSecrets::default())?;
-        for tld in inner {
-            let what = format!("the same is set for {tld}");
-            let submission =
-                Submission::from_result(client.call(&SetSftpDestination { tld, ..request.clone() }).await)?;
-            output.text += &submission.render(&what, GeneratedSecrets::default())?.text;
-        }
-        Ok(output)
+        inner.extend(view.without_escrow.iter().filter(|tld| labels(tld) > labels(&request.tld)).cloned());
     }
+
+    let result = client.call(&request).await;
+    if inner.is_empty() {
+        let mut output = CommandOutput::receipt(&result?, IS_SET)?;
+        match before.and(client.call(&list).await) {
+            Ok(view) => output.text += &(render_without_escrow(&view) + &expiring_keys(&view.destinations)),
+            Err(error) => output.text += &format!("Warning: inner TLDs may still lack escrow: {error}\n"),
+        }
+        return Ok(output);
+    }
+
+    // Each TLD may wait for an approval of its own.
+    let mut output = Submission::from_result(result)?.render(IS_SET, GeneratedSecrets::default())?;
+    for tld in inner {
+        let what = format!("the same is set for {tld}");
+        let submission =
+            Submission::from_result(client.call(&SetSftpDestination { tld, ..request.clone() }).await)?;
+        output.text += &submission.render(&what, GeneratedSecrets::default())?.text;
+    }
+    if let Ok(view) = client.call(&list).await {
+        output.text += &expiring_keys(&view.destinations);
+    }
+    Ok(output)
+}
+
+/// Whether a request has all that a new destination needs. Stored keys can't be read, so they can't be copied.
+fn is_whole(request: &SetSftpDestination) -> bool {
+    request.host.is_some()
+        && request.user.is_some()
+        && request.host_keys.is_some()
+        && request.ssh_key.is_some()
+        && request.recipient_key.is_some()
+        && request.signing_key.is_some()
 }
 
 impl SftpArgs {
@@ -331,9 +338,7 @@ fn render_without_escrow(view: &DutiesView) -> String {
         return String::new();
     }
     let names = view.without_escrow.join(", ");
-    format!(
-        "\nNo deposit has the domains of {names}. Each TLD, also one inside another, needs its own `duty set escrow`.\n"
-    )
+    format!("\nNo deposit has the domains of {names}. Run `duty set escrow` for each.\n")
 }
 
 async fn destinations(client: &Client, options: &ListOptions) -> Result<CommandOutput, CliError> {

@@ -24,8 +24,6 @@ const LISTED_MAX: usize = 20;
 pub enum Caveat {
     InnerTldsLeftOut {
         tlds: BTreeSet<DomainName>,
-        /// Whether an option would take them along.
-        can_include: bool,
     },
     /// A suspension or a freeze leaves nobody but staff to renew them.
     DomainsAtRisk(DomainsAtRisk),
@@ -114,12 +112,11 @@ pub(super) fn find(view: &View, command: &Command) -> Result<Vec<Caveat>, ApiErr
 impl Display for Caveat {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
-            Caveat::InnerTldsLeftOut { tlds, can_include } => {
+            Caveat::InnerTldsLeftOut { tlds } => {
                 let names = Vec::from_iter(tlds.iter().map(DomainName::as_str)).join(", ");
-                let option = if *can_include { ", or add --with-inner-tlds" } else { "" };
                 write!(
                     f,
-                    "This doesn't apply to these inner TLDs: {names}. Repeat it for each that needs it{option}."
+                    "This doesn't apply to these inner TLDs: {names}. Repeat it for each that needs it."
                 )
             }
             Caveat::DomainsAtRisk(found) => write!(

@@ -22,8 +22,7 @@ pub(crate) fn left_out(view: &View, command: &Command) -> Result<Option<Caveat>,
             tlds.insert(name);
         }
     }
-    let can_include = matches!(command, Command::TldPause(it) if it.inner.is_empty());
-    Ok((!tlds.is_empty()).then_some(Caveat::InnerTldsLeftOut { tlds, can_include }))
+    Ok((!tlds.is_empty()).then_some(Caveat::InnerTldsLeftOut { tlds }))
 }
 
 /// [`left_out`] as the warnings of a reply.

@@ -18,10 +18,10 @@ pub struct PauseTld {
     /// The end of the pause, at most 30 days from now
     #[arg(long, value_name = "TIME")]
     pub until: DateTime,
-    /// Also pause the TLDs inside this one, such as co.example. One approval covers them all
+    /// Leave the TLDs inside this one running, such as co.example
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[arg(long)]
-    pub with_inner_tlds: bool,
+    pub without_inner_tlds: bool,
     /// Kept in the journal, and sent to all registrars
     #[arg(long)]
     pub reason: String,
@@ -31,7 +31,7 @@ impl Mutation for PauseTld {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
         // The rule refuses an invalid name.
         let mut inner = BTreeSet::new();
-        if self.with_inner_tlds
+        if !self.without_inner_tlds
             && let Ok(outer) = DomainName::parse(&self.name)
         {
             let view = context.view().await?;

@@ -32,7 +32,7 @@ pub fn override_text(ctx: &RequestContext, rule: &Override) -> String {
 
 pub(super) fn blocks(ctx: &RequestContext, caveat: &Caveat) -> Vec<Block> {
     let text = match caveat {
-        Caveat::InnerTldsLeftOut { tlds, .. } => {
+        Caveat::InnerTldsLeftOut { tlds } => {
             let names = Vec::from_iter(tlds.iter().map(|name| format!(".{}", unicode(name))));
             ctx.t_args("review-inner-tlds", &[("names", names.join(", ").into())])
         }

@@ -142,22 +142,22 @@ fn findings_about_growth_go_with_their_remedies() {
 }
 
 #[test]
-fn a_zone_inside_another_needs_its_own_escrow() {
+fn escrow_includes_the_zones_inside_a_tld() {
     let Some(agent) = EscrowAgent::start("future-default") else { return };
     let registry = TestCluster::start(1, 0);
     admin(&registry, "tld create com.example --minimum-data");
     expect(&registry, &["warning escrow:example: duty set escrow example"]);
 
-    let options = agent.options();
-    let options: Vec<&str> = options.iter().map(String::as_str).collect();
-    let set = escrow::run(&registry, 1, "duty set escrow example", &options);
-    for output in [set, admin(&registry, "duty list --tld example")] {
-        assert!(output.contains("No deposit has the domains of com.example."), "{output}");
-    }
-    expect(&registry, &["no escrow:example", "warning escrow:com.example"]);
-
-    escrow::set_destination(&registry, &agent, "escrow example --with-inner-tlds");
+    escrow::set_destination(&registry, &agent, "escrow example");
     expect(&registry, &["no escrow:example", "no escrow:com.example"]);
+
+    // A change of one option is no destination for a later TLD.
+    admin(&registry, "tld create org.example --minimum-data");
+    for command in ["duty set escrow example --part-kib 64", "duty list --tld example"] {
+        let output = admin(&registry, command);
+        assert!(output.contains("No deposit has the domains of org.example."), "{output}");
+    }
+    expect(&registry, &["no escrow:example", "warning escrow:org.example"]);
 
     agent.change_host_key();
     admin(&registry, "duty resend deposit example --reason test");

@@ -307,7 +307,7 @@ const COMMANDS: &str = r#"
     role set monitoring --permission cluster.read --reason status
     user add bounces --role bounces --program
     tld create co.ke --minimum-data
-    tld pause ke --with-inner-tlds --until 2027-01-20T12:00:00Z --reason flood
+    tld pause ke --until 2027-01-20T12:00:00Z --reason flood
     registrar write-budget --max-writes-per-second 1000
     registrar update iota --max-writes-per-second 5
     tld apply DIR/drop.toml --plan PLAN --reason opening

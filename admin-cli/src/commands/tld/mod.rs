@@ -57,7 +57,7 @@ pub enum TldCommand {
     /// restore reports, pending creates, purges and unanswered transfers. Expiry dates, automatic renewals, commands,
     /// abuse measures and erasure are untouched. Registrars get a poll message.
     ///
-    /// Run it again to extend the pause. It can't be shortened.
+    /// It includes the TLDs inside this one. Run it again to extend the pause. It can't be shortened.
     #[command(after_long_help = "Example:\n  \
         namingo-admin tld pause example --until 2027-03-15T12:00Z --reason \"flood, board decision 5/27\"")]
     Pause(PauseTld),
@@ -196,7 +196,7 @@ impl TldCommand {
                 &format!("TLD {} is deleted", both_forms(&request.name)),
             ),
             TldCommand::Pause(request) => {
-                let inner = if request.with_inner_tlds { ", with the TLDs inside it" } else { "" };
+                let inner = if request.without_inner_tlds { "" } else { ", with any TLDs inside it" };
                 let what =
                     format!("TLD {} is paused until {}{inner}", both_forms(&request.name), request.until);
                 CommandOutput::receipt(&client.call(&request).await?, &what)

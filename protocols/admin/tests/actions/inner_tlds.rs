@@ -19,12 +19,23 @@ fn left_out(warnings: &[String]) -> Vec<&str> {
     warnings.iter().filter_map(|text| text.split_once("inner TLDs: ")?.1.split(". ").next()).collect()
 }
 
-fn pause(node: &Node, name: &str, with_inner_tlds: bool) -> PauseTld {
+fn pause(node: &Node, name: &str, with_inner: bool) -> PauseTld {
     PauseTld {
         name: name.into(),
         until: DateTime(node.now().plus_days(5)),
-        with_inner_tlds,
+        without_inner_tlds: !with_inner,
         reason: "flood".into(),
+    }
+}
+
+#[tokio::test]
+async fn a_pause_includes_them_by_default() {
+    let node = with_inner_tlds(Node::start().await).await;
+    let until = DateTime(node.now().plus_days(5));
+    node.request::<PauseTld>(json!({ "name": "xx", "until": until, "reason": "flood" })).await;
+    for (name, is_paused) in [("xx", true), ("co.xx", true), ("axx", false)] {
+        let shown = node.client.call(&operations::ShowTld { name: name.into() }).await.unwrap();
+        assert_eq!(shown.paused_until.is_some(), is_paused, "{name}");
     }
 }
 
