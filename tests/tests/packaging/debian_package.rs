@@ -173,6 +173,14 @@ fn assert_secrets_private(root: &Path, package: &Path) {
     assert!(fs::read_to_string(&credentials).unwrap().contains("mine"));
 }
 
+/// With 0 for either setting, journald applies its own limit.
+#[test]
+fn the_unit_raises_the_rate_limit_of_journald() {
+    let unit = include_str!("../../../packaging/namingo.service");
+    let limits = Vec::from_iter(unit.lines().filter(|line| line.starts_with("LogRateLimit")));
+    assert_eq!(limits, ["LogRateLimitIntervalSec=1s", "LogRateLimitBurst=1000000"]);
+}
+
 #[test]
 fn the_package_installs_works_and_is_removed() {
     if Command::new("dpkg-deb").arg("--version").output().is_err() {
