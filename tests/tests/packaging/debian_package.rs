@@ -211,7 +211,7 @@ fn the_package_installs_works_and_is_removed() {
 
     // An upgrade restarts the node once: the package does it, so the manual must not.
     let restarts = |path: &str, command: &str| fs::read_to_string(root.join(path)).unwrap().contains(command);
-    assert!(restarts("var/lib/dpkg/info/namingo.postinst", "systemctl try-restart"));
+    assert!(restarts("var/lib/dpkg/info/namingo.postinst", "deb-systemd-invoke try-restart"));
     assert!(!restarts("usr/share/doc/namingo/how-to/upgrade.md", ".deb && sudo systemctl restart"));
 
     let unit = root.join("usr/lib/systemd/system/namingo.service");
@@ -239,4 +239,48 @@ fn the_package_installs_works_and_is_removed() {
     let left: Vec<PathBuf> =
         files_below(&root).into_iter().filter(|path| !path.starts_with(root.join("var/lib/dpkg"))).collect();
     assert_eq!(left, Vec::<PathBuf>::new());
+}
+
+/// Runs a maintainer script as on a machine with systemd, whose `policy-rc.d` exits with `policy`. Returns the calls of
+/// `systemctl`.
+fn systemctl_calls(script: &str, action: &str, policy: u8) -> String {
+    let dir = tempfile::tempdir().unwrap();
+    let root = dir.path().display().to_string();
+    let bin = dir.path().join("usr/sbin");
+    fs::create_dir_all(&bin).unwrap();
+    for (name, body) in [
+        ("policy-rc.d", format!("exit {policy}")),
+        ("systemctl", format!("echo \"$*\" >>{root}/calls")),
+        // The real one, which then looks for the policy below that root.
+        ("deb-systemd-invoke", format!("DPKG_ROOT={root} exec /usr/bin/deb-systemd-invoke \"$@\"")),
+        ("getent", String::new()),
+        ("install", String::new()),
+        ("chgrp", String::new()),
+    ] {
+        fs::write(bin.join(name), format!("#!/bin/sh\n{body}\n")).unwrap();
+        fs::set_permissions(bin.join(name), fs::Permissions::from_mode(0o755)).unwrap();
+    }
+
+    let script = script
+        .replace("/run/systemd/system", &root)
+        .replace("/etc/namingo", &root)
+        .replace("/etc/default", &root);
+    let mut shell = Command::new("/bin/sh");
+    shell.env_clear().env("PATH", format!("{}:/usr/bin:/bin", bin.display()));
+    output(shell.args(["-c", script.as_str(), "script", action]));
+    fs::read_to_string(dir.path().join("calls")).unwrap()
+}
+
+#[test]
+fn the_package_restarts_and_stops_the_node_only_if_the_policy_allows_it() {
+    if !Path::new("/usr/bin/deb-systemd-invoke").exists() {
+        return println!("SKIPPED: this is no Debian: there is no deb-systemd-invoke");
+    }
+    let postinst = include_str!("../../../packaging/postinst");
+    assert_eq!(systemctl_calls(postinst, "configure", 0), "daemon-reload\ntry-restart namingo.service\n");
+    assert_eq!(systemctl_calls(postinst, "configure", 101), "daemon-reload\n");
+
+    let prerm = include_str!("../../../packaging/prerm");
+    assert_eq!(systemctl_calls(prerm, "remove", 0), "disable namingo.service\nstop namingo.service\n");
+    assert_eq!(systemctl_calls(prerm, "remove", 101), "disable namingo.service\n");
 }
