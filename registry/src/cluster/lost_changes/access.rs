@@ -10,11 +10,21 @@ use crate::{
         sign_in,
     },
     engine::tables::{SESSION, USER},
-    registrar::{self, AcceptedCertificate, AccessChange, Registrar, RegistrarUpdate},
+    registrar::{
+        self, AcceptedCertificate, AccessChange, Registrar, RegistrarFreeze, RegistrarSuspend,
+        RegistrarUpdate,
+    },
     view::state_time,
 };
 use data_encoding::HEXUPPER;
+use ipnet::IpNet;
+use std::net::{IpAddr, Ipv4Addr};
 use storage::{Read, StorageError, View};
+
+/// An empty list of certificates or networks lets everybody in. So the last one gives way to one that no client has. Its
+/// successor in the lost state may be a thief's.
+const NO_CERTIFICATE: AcceptedCertificate = AcceptedCertificate { fingerprint: [0; 32], until: None };
+const NO_ADDRESS: IpAddr = IpAddr::V4(Ipv4Addr::BROADCAST);
 
 pub(super) fn compare(restored: &View, lost: &View) -> Result<Vec<LostChange>, StorageError> {
     let mut found = Vec::new();
@@ -35,7 +45,9 @@ pub(super) fn compare(restored: &View, lost: &View) -> Result<Vec<LostChange>, S
 
     for (id, old) in registrar::all(restored)? {
         let Some(new) = registrar::by_id(lost, id)? else { continue };
-        found.extend(of_registrar(&old, &new));
+        found.extend(of_certificates(&old, &new));
+        found.extend(of_networks(&old, &new));
+        found.extend(of_suspension(&old, &new));
         if api_token::is_refused(lost, id)? && !api_token::is_refused(restored, id)? {
             let refuse = api_token::ApiAccessSet { registrar: old.handle.clone(), is_refused: true };
             let object = format!("API access of {}", old.handle);
@@ -136,57 +148,96 @@ fn of_roles(restored: &View, lost: &View) -> Result<Vec<LostChange>, StorageErro
     Ok(found)
 }
 
-/// An empty list of certificates or networks lets everybody in. So the last ones are replaced by their successors.
-fn of_registrar(old: &Registrar, new: &Registrar) -> Vec<LostChange> {
-    let handle = &old.handle;
-    let revocation = |what: String, access: AccessChange| {
-        let update = RegistrarUpdate { handle: handle.clone(), access, ..RegistrarUpdate::default() };
-        let repeat = Command::RegistrarUpdate(Box::new(update));
-        LostChange::revocation(format!("{what} of registrar {handle}"), repeat)
-    };
-    let mut found = Vec::new();
+fn access_revocation(registrar: &Registrar, what: &str, access: AccessChange) -> LostChange {
+    let handle = &registrar.handle;
+    let update = RegistrarUpdate { handle: handle.clone(), access, ..RegistrarUpdate::default() };
+    let repeat = Command::RegistrarUpdate(Box::new(update));
+    LostChange::revocation(format!("{what} of registrar {handle}"), repeat)
+}
 
-    if let Some(successor) = new.certificates.last() {
-        let keeps_one = old.certificates.iter().any(|it| is_among(it, &new.certificates));
-        let add =
-            AccessChange { add_certificate: (!keeps_one).then_some(*successor), ..AccessChange::default() };
-        for gone in old.certificates.iter().filter(|it| !is_among(it, &new.certificates)) {
-            let access = AccessChange { withdraw_certificate: Some(gone.fingerprint), ..add.clone() };
-            found.push(revocation(describe(gone), access));
+fn of_certificates(old: &Registrar, new: &Registrar) -> Vec<LostChange> {
+    let mut found = Vec::new();
+    // Without a list, it accepts every certificate.
+    if new.certificates.is_empty() {
+        return found;
+    }
+
+    let keeps_one = old.certificates.iter().any(|it| is_among(it, &new.certificates));
+    for gone in old.certificates.iter().filter(|it| !is_among(it, &new.certificates)) {
+        let mut what = describe(gone);
+        let mut access =
+            AccessChange { withdraw_certificate: Some(gone.fingerprint), ..AccessChange::default() };
+        if !keeps_one {
+            what.push_str(" (none is left)");
+            access.add_certificate = Some(NO_CERTIFICATE);
         }
-        if old.certificates.is_empty() {
-            found.push(revocation("login without a certificate".to_owned(), add));
-        }
+        found.push(access_revocation(old, &what, access));
     }
 
     for kept in &new.certificates {
+        let access = AccessChange { add_certificate: Some(*kept), ..AccessChange::default() };
+        if old.certificates.is_empty() {
+            // The restored state lets this certificate in already, like any other.
+            found.push(access_revocation(old, &format!("login without {}", describe(kept)), access));
+            continue;
+        }
         let Some(until) = kept.until else { continue };
         let ends_later = |it: &AcceptedCertificate| {
             it.fingerprint == kept.fingerprint && it.until.is_none_or(|was| until < was)
         };
         if old.certificates.iter().any(ends_later) {
-            let access = AccessChange { add_certificate: Some(*kept), ..AccessChange::default() };
-            found.push(revocation(format!("{} after {until}", describe(kept)), access));
+            found.push(access_revocation(old, &format!("{} after {until}", describe(kept)), access));
         }
     }
-
-    let mut access = AccessChange { disallow_from: old.allow_from.clone(), ..AccessChange::default() };
-    access.disallow_from.retain(|network| !new.allow_from.contains(network));
-    if access.disallow_from.len() == old.allow_from.len() {
-        access.allow_from.clone_from(&new.allow_from);
-    }
-    if !new.allow_from.is_empty() && access != AccessChange::default() {
-        let networks: Vec<String> = access.disallow_from.iter().map(ToString::to_string).collect();
-        let from = if networks.is_empty() { "anywhere".to_owned() } else { networks.join(", ") };
-        found.push(revocation(format!("login from {from}"), access));
-    }
-
-    if !old.is_frozen() && new.is_frozen() {
-        found.push(LostChange::new(LostKind::Suspension, format!("freeze of registrar {handle}")));
-    } else if old.suspended.is_none() && new.suspended.is_some() {
-        found.push(LostChange::new(LostKind::Suspension, format!("registrar {handle}")));
-    }
     found
+}
+
+/// Leaves the addresses that both states let in.
+fn of_networks(old: &Registrar, new: &Registrar) -> Option<LostChange> {
+    if new.allow_from.is_empty() {
+        return None;
+    }
+    if old.allow_from.is_empty() {
+        let access = AccessChange { allow_from: new.allow_from.clone(), ..AccessChange::default() };
+        return Some(access_revocation(old, "login from anywhere", access));
+    }
+
+    // Two networks are either apart, or one contains the other.
+    let is_within = |network: &IpNet, all: &[IpNet]| all.iter().any(|outer| outer.contains(network));
+    let mut gone = old.allow_from.clone();
+    gone.retain(|network| !is_within(network, &new.allow_from));
+    if gone.is_empty() {
+        return None;
+    }
+    let mut narrower = new.allow_from.clone();
+    narrower.retain(|network| is_within(network, &gone));
+
+    let networks: Vec<String> = gone.iter().map(ToString::to_string).collect();
+    let mut what = format!("login from {}", networks.join(", "));
+    if narrower.is_empty() && gone.len() == old.allow_from.len() {
+        what.push_str(" (none is left)");
+        narrower.push(IpNet::from(NO_ADDRESS));
+    }
+    let access = AccessChange { disallow_from: gone, allow_from: narrower, ..AccessChange::default() };
+    Some(access_revocation(old, &what, access))
+}
+
+fn of_suspension(old: &Registrar, new: &Registrar) -> Option<LostChange> {
+    let note = new.suspended.as_ref()?.note.clone();
+    let handle = old.handle.clone();
+    let suspension = |object: String, repeat: Command| LostChange {
+        repeat: Some(repeat),
+        ..LostChange::new(LostKind::Suspension, object)
+    };
+    if !old.is_frozen() && new.is_frozen() {
+        let object = format!("freeze of registrar {handle}");
+        Some(suspension(object, Command::RegistrarFreeze(RegistrarFreeze { handle, note })))
+    } else if old.suspended.is_none() {
+        let object = format!("registrar {handle}");
+        Some(suspension(object, Command::RegistrarSuspend(RegistrarSuspend { handle, note })))
+    } else {
+        None
+    }
 }
 
 fn is_among(certificate: &AcceptedCertificate, all: &[AcceptedCertificate]) -> bool {

@@ -49,7 +49,7 @@ pub struct LostChange {
     pub kind: LostKind,
     /// What it concerns, in words. It has no secret and no personal data.
     pub object: String,
-    /// What repeats a revocation or an erasure in the restored state, if a command can.
+    /// What repeats it in the restored state, if a command can. It lets in nobody whom that state refuses.
     pub repeat: Option<Command>,
     /// The registrar that must issue that command; `None`: the operator.
     pub author: Option<RegistrarId>,

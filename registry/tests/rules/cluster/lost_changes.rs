@@ -144,21 +144,60 @@ fn lost_protections_are_listed_and_only_revocations_are_repeated() {
             "repeated revocation: sessions of user ada",
             "repeated revocation: role administrator of user bob",
             "repeated revocation: user eve",
-            "repeated revocation: certificate 0101010101010101… of registrar alpha",
+            "repeated revocation: certificate 0101010101010101… (none is left) of registrar alpha",
             "repeated revocation: login from anywhere of registrar alpha",
             "repeated revocation: API token shop of alpha",
             "listed password: credentials of user ada",
             "listed password: password of registrar gamma",
-            "listed suspension: registrar beta",
+            "repeated suspension: registrar beta",
             "listed hold: held.example: serverDeleteProhibited, serverHold",
         ]
     );
     let view = restore.restored.view();
     let (id, alpha) = registrar::by_handle(&view, "alpha").unwrap().unwrap();
-    assert_eq!((alpha.certificates, alpha.allow_from.len()), (vec![certificate(2)], 1));
+    assert_eq!((alpha.certificates, alpha.allow_from.len()), (vec![certificate(0)], 1));
     let tokens = api_token::of_registrar(&view, id).unwrap();
     assert_eq!(Vec::from_iter(tokens.iter().map(|token| token.name.as_str())), ["kept"]);
     assert!(auth::sessions(&view, "ada").unwrap().is_empty());
+}
+
+#[test]
+fn a_repetition_lets_in_no_certificate_or_address_that_the_restored_state_refuses() {
+    let change = |byte: u8, network: &str| AccessChange {
+        add_certificate: Some(certificate(byte)),
+        allow_from: vec![network.parse().unwrap()],
+        ..Default::default()
+    };
+    for (successor, expected) in [
+        ("198.51.100.0/24", [false, false, false]),
+        ("192.0.2.0/25", [true, false, false]),
+        ("192.0.0.0/4", [true, true, false]),
+    ] {
+        let mut restore = Restore::after(|fixture| drop(fixture.operate(access(change(1, "192.0.2.0/24")))));
+        let replace =
+            AccessChange { no_certificate: true, allow_from_anywhere: true, ..change(2, successor) };
+        restore.lose_all([access(replace)]);
+        let lines = restore.repeat_protections();
+        assert!(lines.iter().all(|line| line.starts_with("repeated")), "{lines:?}");
+
+        let (_, alpha) = registrar::by_handle(&restore.restored.view(), "alpha").unwrap().unwrap();
+        for presented in [None, Some([1; 32]), Some([2; 32])] {
+            assert!(alpha.validate_certificate(presented, START).is_err(), "{presented:?}");
+        }
+        let admitted = ["192.0.2.1", "192.0.2.200", "198.51.100.1"]
+            .map(|address| alpha.validate_address(address.parse().unwrap()).is_ok());
+        assert_eq!(admitted, expected, "{successor}");
+    }
+}
+
+#[test]
+fn a_lost_freeze_is_repeated() {
+    let mut restore = Restore::after(|_| ());
+    let freeze = registrar::RegistrarFreeze { handle: "alpha".into(), note: "stolen password".into() };
+    restore.lose_all([Command::RegistrarFreeze(freeze)]);
+    assert_eq!(restore.repeat_protections(), ["repeated suspension: freeze of registrar alpha"]);
+    let (_, alpha) = registrar::by_handle(&restore.restored.view(), "alpha").unwrap().unwrap();
+    assert!(alpha.is_frozen());
 }
 
 #[test]
