@@ -26,8 +26,8 @@ pub struct RestoreOptions {
     pub at: Option<Timestamp>,
     /// Does all the work in a temporary directory, and then deletes it.
     pub is_dry_run: bool,
-    /// Repeats the revocations and erasures that came after `at`.
-    pub repeats_revocations: bool,
+    /// Doesn't repeat the revocations, suspensions and erasures that came after `at`, and so needs no list of them.
+    pub skips_repetition: bool,
 }
 
 /// [`restore_with`] an instant, and no other option.
@@ -47,7 +47,8 @@ pub async fn restore(
 /// damaged, an older one is used with the archived log, and the result has warnings.
 ///
 /// # Errors
-/// Data or a key is damaged or missing, or no history is chosen. In these cases, no new files are left behind.
+/// Data or a key is damaged or missing, no history is chosen, or what must be repeated is not known. In these cases, no
+/// new files are left behind.
 pub async fn restore_with(
     catalog: &BackupCatalog,
     options: RestoreOptions,
@@ -113,15 +114,20 @@ async fn examine(
         let scratch = target.staging.scratch();
         match restore_loss::find(catalog, target.store.clone(), &scratch, events_dir).await {
             Ok((mut found, counters)) => {
-                if found.index < end {
+                // The heartbeats of an idle cluster wait for their upload, so a backup can be ahead of the log.
+                let is_same_state = |last: &BackupManifest| last.index == end && last.digest == found.digest;
+                if found.index < end && !catalog.backups.last().is_some_and(is_same_state) {
                     found
                         .incomplete
                         .get_or_insert_with(|| format!("the archived log ends before entry {end}"));
                 }
+                if let Some(reason) = found.incomplete.as_ref().filter(|_| !options.skips_repetition) {
+                    return Err(unknown_loss(reason));
+                }
                 seen.push(counters);
                 loss = Some(found);
             }
-            Err(error) if options.repeats_revocations => return Err(error),
+            Err(error) if !options.skips_repetition => return Err(unknown_loss(&error.to_string())),
             Err(error) => {
                 // A full disk may have cut the registrars' files short.
                 let _ = fs::remove_dir_all(target.staging.lost_events());
@@ -150,8 +156,15 @@ async fn examine(
         reason,
         seen,
         loss,
-        repeats_revocations: options.repeats_revocations,
+        repeats_revocations: !options.skips_repetition,
     })
+}
+
+fn unknown_loss(reason: &str) -> BackupError {
+    BackupError::Refused(format!(
+        "the revocations and erasures after that time can't all be listed, so they can't be repeated: {reason}. Correct \
+         that, or restore with --no-repeat, which brings back the access and the data that they removed"
+    ))
 }
 
 /// `reached`: the last entry that was restored.

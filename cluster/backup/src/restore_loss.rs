@@ -25,6 +25,8 @@ pub struct TakenBack {
     /// The last entry that was examined, and its time.
     pub index: u64,
     pub time: Timestamp,
+    /// The digest of the state then, in hexadecimal.
+    pub(crate) digest: String,
     /// Why later entries could not be examined.
     pub incomplete: Option<String>,
     pub changes: Vec<(LostChange, Repetition)>,
@@ -137,6 +139,7 @@ impl States {
         let loss = TakenBack {
             index: end.index,
             time: end.time,
+            digest: format!("{:032x}", lost.header().digest),
             incomplete,
             changes: changes.listed.into_iter().map(|change| (change, Repetition::NotTried)).collect(),
             unlisted: changes.unlisted,

@@ -6,8 +6,8 @@
 mod cases;
 
 use backup::{
-    BackupCatalog, BackupError, BackupLocation, BackupOwner, BackupSource, LogArchiver, RestoredCluster,
-    create, prune, restore, verify,
+    BackupCatalog, BackupError, BackupLocation, BackupOwner, BackupSource, LogArchiver, RestoreOptions,
+    RestoredCluster, create, prune, restore, restore_with, verify,
 };
 use config::{ClusterFile, paths};
 use raft::LoggedEntry;
@@ -143,6 +143,12 @@ impl Harness {
 
     async fn restore(&self, name: &str, at: Option<Timestamp>) -> Result<RestoredCluster, BackupError> {
         restore(&self.catalog().await, at, &self.path("keys"), &self.config(name)).await
+    }
+
+    /// Works even if the log after that instant is incomplete.
+    async fn restore_without_repetition(&self, name: &str, at: Timestamp) -> RestoredCluster {
+        let options = RestoreOptions { at: Some(at), skips_repetition: true, ..RestoreOptions::default() };
+        restore_with(&self.catalog().await, options, &self.path("keys"), &self.config(name)).await.unwrap()
     }
 
     /// Two backups, each followed by archived log, written by two leaders.

@@ -266,7 +266,8 @@ fn a_clone_with_a_later_date_neither_stops_production_nor_spoils_its_backups() {
         assert_eq!(server.restored(&server.restore_command(""), [&real, &trial]), [real.len(), 0]);
         if is_full_size() {
             server.shell.run("namingo-admin backup verify");
-            let flags = format!("{} --at $(date -u +%FT%TZ)", server.history_of(&["ahead-".to_owned()]));
+            let flags =
+                format!("{} --at $(date -u +%FT%TZ) --no-repeat", server.history_of(&["ahead-".to_owned()]));
             assert_eq!(server.restored(&server.restore_command(&flags), [&real, &trial]), [0, trial.len()]);
             assert_rebuilds_its_own_history(&mut server, &real, &trial);
         }

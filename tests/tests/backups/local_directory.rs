@@ -93,7 +93,11 @@ fn backups_of_0_2_0_are_restored_continued_and_pruned_without_a_gap() {
         ("20d", vec!["2027-01-10", "2027-01-30", "2027-02-19"]),
         ("11d", vec!["2027-01-30", "2027-02-19", "2027-03-02"]),
     ] {
-        assert_eq!(shell.restore("backup", "--at 2027-01-10T14:30:00Z")["digest"], early["digest"]);
+        // The log may not have reached the newest backup yet.
+        assert_eq!(
+            shell.restore("backup", "--at 2027-01-10T14:30:00Z --no-repeat")["digest"],
+            early["digest"]
+        );
         admin(&registry, &format!("clock advance {days}"));
         registry.wait_until(&format!("the backups are {expected:?}"), || backups() == expected);
     }

@@ -126,8 +126,7 @@ fn no_identifier_has_two_meanings_after_restores_in_a_row() {
     assert!(registry.stop());
     let original = shell.run("ls backup");
 
-    let (restored, node) =
-        restore(&registry, &shell, "first", &format!("--at {instant} --repeat-revocations"));
+    let (restored, node) = restore(&registry, &shell, "first", &format!("--at {instant}"));
     let lost = &restored["lost"]["changes"][0];
     assert!(lost["object"] == "API token leaked of alpha" && lost["repeated"] == true, "{restored}");
     assert_eq!(leaked.send("GET /domains", &Value::Null).status, 401);
@@ -156,7 +155,7 @@ fn no_identifier_has_two_meanings_after_restores_in_a_row() {
 
     // The first backup once more, from a location that knows nothing of the other two clusters.
     shell.run(&format!("mv backup all; mkdir backup; mv all/{} backup", original.trim()));
-    let (_, _node) = restore(&registry, &shell, "third", &format!("--at {instant}"));
+    let (_, _node) = restore(&registry, &shell, "third", &format!("--at {instant} --no-repeat"));
     assert_eq!(leaked.send("GET /domains", &Value::Null).status, 200);
     shell.run("namingo-admin --data-dir third restore-hold resume");
     witness.register(&registry, "third");

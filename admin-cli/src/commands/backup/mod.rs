@@ -92,8 +92,8 @@ pub enum BackupCommand {
     ///
     /// Describe the new cluster in a file like cluster.toml, with its own data_dir and addresses. Its nodes get new
     /// numbers, which are written to that file. Zones are not published until you run `namingo-admin restore-hold
-    /// resume`. With --at, it lists the revocations, passwords, suspensions, holds and erasures that are taken back,
-    /// and writes a file of lost events for each registrar.
+    /// resume`. With --at, it lists what is taken back, repeats the revocations, suspensions and erasures among it, and
+    /// writes a file of lost events for each registrar.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin backup restore --from /media/backup --keys namingo.keys --config new.toml\n  \
         namingo-admin backup restore --from /media/backup --keys namingo.keys --config new.toml \\\n    \
@@ -149,9 +149,9 @@ pub struct RestoreBackupArgs {
     /// Restore the state of this instant, such as 2027-03-01T12:00:00Z [default: the newest]
     #[arg(long, value_name = "TIME")]
     at: Option<DateTime>,
-    /// Repeat the revocations and erasures that came after --at, before any node starts
+    /// Don't repeat the revocations, suspensions and erasures that came after --at, for example those of a thief
     #[arg(long, requires = "at")]
-    repeat_revocations: bool,
+    no_repeat: bool,
     /// Try the whole restore in a temporary directory, and change nothing
     #[arg(long)]
     dry_run: bool,
@@ -256,8 +256,7 @@ impl RestoreBackupArgs {
         histories::follow(&mut selected, self.history).await?;
         let SelectedCluster { catalog, notice, warning } = selected;
 
-        let options =
-            RestoreOptions { at, is_dry_run: self.dry_run, repeats_revocations: self.repeat_revocations };
+        let options = RestoreOptions { at, is_dry_run: self.dry_run, skips_repetition: self.no_repeat };
         let mut restored =
             Box::pin(backup::restore_with(&catalog, options, &self.keys, &self.config)).await?;
         restored.warnings.extend(warning);

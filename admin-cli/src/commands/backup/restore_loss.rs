@@ -33,7 +33,7 @@ pub struct RestoreLossReport<'a> {
 struct ChangeReport<'a> {
     kind: &'static str,
     object: &'a str,
-    /// Whether `--repeat-revocations` tries to repeat it.
+    /// Whether a restore without `--no-repeat` tries to repeat it.
     repeatable: bool,
     repeated: bool,
     /// Why that failed.
@@ -55,7 +55,7 @@ impl<'a> ChangeReport<'a> {
         let remedy = match self.failure {
             Some(reason) => format!("NOT REPEATED: {reason}"),
             None if self.repeated => "repeated".to_owned(),
-            None if self.repeatable => "use --repeat-revocations".to_owned(),
+            None if self.repeatable => "not repeated, because of --no-repeat".to_owned(),
             None if self.kind == LostKind::Password.as_str() => "set it again".to_owned(),
             None if self.kind == LostKind::Privacy.as_str() => "check it, and keep this list".to_owned(),
             None => "repeat it by hand".to_owned(),

@@ -22,7 +22,8 @@ impl Harness {
     /// Restores the instant of an entry, and compares the result.
     async fn assert_restores(&self, index: u64) {
         let ((_, entry), digest) = self.log.iter().find(|((own, _), _)| *own == index).unwrap();
-        let restored = self.restore(&format!("at-{index}"), Some(entry.as_ref().unwrap().at)).await.unwrap();
+        let restored =
+            self.restore_without_repetition(&format!("at-{index}"), entry.as_ref().unwrap().at).await;
         assert_eq!((restored.index, restored.digest), (index, format!("{digest:032x}")));
     }
 

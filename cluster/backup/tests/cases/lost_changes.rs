@@ -107,7 +107,7 @@ async fn case_and_notice_numbers_begin_above_those_in_the_rest_of_the_archive() 
 }
 
 #[tokio::test]
-async fn a_lost_revocation_is_listed_and_repeated_on_request() {
+async fn a_lost_revocation_is_listed_and_repeated_by_default() {
     let (harness, at) = Harness::with_revoked_token().await;
     assert!(harness.restore("newest", None).await.unwrap().loss.is_none());
     let plain = RestoreOptions { at: Some(at), ..RestoreOptions::default() };
@@ -117,10 +117,10 @@ async fn a_lost_revocation_is_listed_and_repeated_on_request() {
     assert_eq!((dry_run.changes.len(), dry_run.events["alpha"], dry_run.incomplete), (2, 1, None));
     assert!(!harness.path("dry").exists());
 
-    for (name, repeats_revocations, expected, tokens) in
-        [("listed", false, Repetition::NotTried, 1), ("repeated", true, Repetition::Done, 0)]
+    for (name, skips_repetition, expected, tokens) in
+        [("listed", true, Repetition::NotTried, 1), ("repeated", plain.skips_repetition, Repetition::Done, 0)]
     {
-        let restored = harness.restore_with(name, RestoreOptions { repeats_revocations, ..plain }).await;
+        let restored = harness.restore_with(name, RestoreOptions { skips_repetition, ..plain }).await;
         assert_eq!(harness.state_of(name, &restored).row_keys(&API_TOKEN, ..).count(), tokens);
         let (change, repetition) = restored.loss.unwrap().changes.remove(0);
         assert_eq!((change.object.as_str(), repetition), ("API token shop of alpha", expected));
@@ -133,13 +133,31 @@ async fn a_lost_revocation_is_listed_and_repeated_on_request() {
 }
 
 #[tokio::test]
-async fn damage_after_the_chosen_second_stops_no_restore_and_is_reported() {
+async fn damage_after_the_chosen_second_stops_the_restore_and_names_the_switch() {
     let (harness, at) = Harness::with_revoked_token().await;
     let files = files_below(&harness.path("backup"));
     let last = files.iter().rfind(|file| file.parent().unwrap().ends_with("log")).unwrap();
     fs::write(last, flipped(&fs::read(last).unwrap())).unwrap();
 
-    let loss = harness.restore("new", Some(at)).await.unwrap().loss.unwrap();
+    let refusal = harness.restore("refused", Some(at)).await.unwrap_err().to_string();
+    assert!(refusal.contains("is damaged") && refusal.contains("--no-repeat"), "{refusal}");
+    assert!(!harness.path("refused").exists());
+
+    let loss = harness.restore_without_repetition("new", at).await.loss.unwrap();
     assert_eq!((loss.changes.len(), loss.events.len()), (1, 0));
     assert!(loss.incomplete.unwrap().contains("is damaged"));
+}
+
+#[tokio::test]
+async fn a_backup_beyond_the_log_stops_the_restore_only_if_it_has_a_change() {
+    let (mut harness, at) = Harness::with_revoked_token().await;
+    harness.archive(Command::Heartbeat).await;
+    harness.run(Command::Heartbeat);
+    harness.back_up().await;
+    assert_eq!(harness.restore("idle", Some(at)).await.unwrap().loss.unwrap().incomplete, None);
+
+    harness.work(1);
+    harness.back_up().await;
+    let refusal = harness.restore("refused", Some(at)).await.unwrap_err().to_string();
+    assert!(refusal.contains("the archived log ends before entry"), "{refusal}");
 }
