@@ -8,6 +8,7 @@ use config::{FormerMember, InitializedCluster, Rebootstrap, SealingKeys};
 use data_encoding::HEXLOWER;
 use registry::{
     Actor, Command, Outcome, Refusal, Reply, Request, StampedRequest, SvTridGenerator, Timestamp,
+    billing::InvoiceNumber,
     cluster::{
         lost_changes::LostChange,
         node::{self, NodeAllocate},
@@ -46,6 +47,8 @@ pub struct RestoredCluster {
     pub warnings: Vec<String>,
     /// What a restore to an earlier moment takes back; `None` if the archive has nothing later.
     pub loss: Option<TakenBack>,
+    /// The next number of each series of invoices or credit notes that skips lost ones.
+    pub next_invoices: Vec<InvoiceNumber>,
 }
 
 /// What is known about the old cluster, besides its state.
@@ -60,6 +63,8 @@ pub(crate) struct Predecessor {
     pub(crate) reason: String,
     /// The counters that it, or another cluster of the registry, had beyond this state.
     pub(crate) seen: Vec<Counters>,
+    /// The numbers that their next invoices and credit notes would have got.
+    pub(crate) next_invoices: Vec<InvoiceNumber>,
     pub(crate) loss: Option<TakenBack>,
     /// Whether the lost revocations and erasures are repeated.
     pub(crate) repeats_revocations: bool,
@@ -103,6 +108,7 @@ impl RestoreTarget {
             has_current_addresses,
             reason,
             mut seen,
+            next_invoices,
             mut loss,
             repeats_revocations,
         } = predecessor;
@@ -134,6 +140,7 @@ impl RestoreTarget {
             let skip = Command::NumbersSkip(NumbersSkip { series, next: start.next_number });
             commands.run(commands.by.clone(), skip)?;
         }
+        let next_invoices = commands.skip_invoices(next_invoices)?;
 
         // The restored state may be outdated, so zones, mail and backups wait for the operator.
         commands.execute(Command::RestoreHold(RestoreHold { is_on: true }))?;
@@ -175,6 +182,7 @@ impl RestoreTarget {
             digest: format!("{:032x}", header.digest),
             warnings,
             loss,
+            next_invoices,
         })
     }
 }
@@ -266,6 +274,20 @@ impl BootstrapCommands<'_> {
         batch.skip_ids(start.next_id);
         let meta = batch.header().meta.clone();
         batch.commit(start.index, meta);
+    }
+
+    /// Raises each series to its highest number in `next`. Returns those that were above the state's own.
+    fn skip_invoices(&mut self, mut next: Vec<InvoiceNumber>) -> Result<Vec<InvoiceNumber>, BackupError> {
+        next.sort_unstable();
+        let mut raised = Vec::new();
+        for number in next.into_iter().rev() {
+            let series = NumberSeries::of_invoice(number);
+            if series.next(&self.store.view())? < number.nth {
+                self.execute(Command::NumbersSkip(NumbersSkip { series, next: number.nth }))?;
+                raised.insert(0, number);
+            }
+        }
+        Ok(raised)
     }
 
     /// Raises a level that is only replayed. The wait for the next one begins again, because the nodes are new.

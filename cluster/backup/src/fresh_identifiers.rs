@@ -8,9 +8,19 @@
 //!
 //! The first covers clusters that left no backup. The second covers an import that raised the object numbers far, and a
 //! clock that is behind. Both rise with the clock, so a second restore of one backup begins above the first.
+//!
+//! Invoice numbers don't jump, because an auditor asks about each gap. They continue after the highest archived one.
 
-use crate::{BackupCatalog, BackupError, BackupManifest, log_archive};
-use registry::{Timestamp, repository::skipped_numbers::NumberSeries};
+use crate::{
+    BackupCatalog, BackupError, BackupManifest, log_archive,
+    trial_restore::{load_state, open_store},
+};
+use registry::{
+    Timestamp,
+    billing::InvoiceNumber,
+    repository::skipped_numbers::{self, NumberSeries},
+};
+use std::path::Path;
 use storage::{Read, StateHeader, View};
 
 /// 20,000 a second. Log indexes then have 14 digits until the year 2126.
@@ -53,25 +63,6 @@ impl Counters {
         Ok(seen)
     }
 
-    /// The same for the other clusters of this registry in the location, such as that of an earlier restore. One that
-    /// can't be read is left out: it must not stop a restore.
-    pub(crate) async fn of_relatives(catalog: &BackupCatalog, own: &BackupManifest) -> Vec<Counters> {
-        let parent = catalog.location.parent();
-        let shares_a_key = |other: &BackupManifest| {
-            other.keys.values().any(|key| own.keys.values().any(|known| known == key))
-        };
-        let mut seen = Vec::new();
-        for id in parent.folders("").await.unwrap_or_default() {
-            if id != own.owner.cluster_id
-                && let Ok(other) = BackupCatalog::load(parent.for_cluster(&id)).await
-                && other.backups.iter().any(shares_a_key)
-            {
-                seen.extend(Counters::of_backups(&other).await.unwrap_or_default());
-            }
-        }
-        seen
-    }
-
     /// Where a cluster that is created at `now` begins.
     ///
     /// # Errors
@@ -98,6 +89,41 @@ impl Counters {
         let next_number = bound(|counters| counters.next_number.saturating_mul(SLOWER)) / SLOWER;
         Ok(Counters { time: now, index, next_id, next_number })
     }
+}
+
+/// The other clusters of this registry in the location, such as that of an earlier restore. One that can't be read is
+/// left out: it must not stop a restore.
+pub(crate) async fn relatives(catalog: &BackupCatalog, own: &BackupManifest) -> Vec<BackupCatalog> {
+    let parent = catalog.location.parent();
+    let shares_a_key =
+        |other: &BackupManifest| other.keys.values().any(|key| own.keys.values().any(|known| known == key));
+    let mut found = Vec::new();
+    for id in parent.folders("").await.unwrap_or_default() {
+        if id != own.owner.cluster_id
+            && let Ok(other) = BackupCatalog::load(parent.for_cluster(&id)).await
+            && other.backups.iter().any(shares_a_key)
+        {
+            found.push(other);
+        }
+    }
+    found
+}
+
+/// Adds the next invoice numbers of a cluster's newest state to `found`. That state is built in `scratch`.
+///
+/// # Errors
+/// The state can't be built to its end. `found` then has the numbers of the part that could.
+pub(crate) async fn add_next_invoices(
+    catalog: &BackupCatalog,
+    scratch: &Path,
+    found: &mut Vec<InvoiceNumber>,
+) -> Result<(), BackupError> {
+    let dir = tempfile::tempdir_in(scratch).map_err(BackupError::state)?;
+    let store = open_store(dir.path())?;
+    let loaded = Box::pin(load_state(catalog, None, &store)).await;
+    let reading = tokio::task::spawn_blocking(move || skipped_numbers::next_invoices(&store.view()));
+    found.extend(reading.await??);
+    loaded
 }
 
 #[cfg(test)]

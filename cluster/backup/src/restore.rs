@@ -1,9 +1,9 @@
 //! Bootstraps a new cluster from a backup and the archived log.
 
 use crate::{
-    BackupCatalog, BackupError, BackupManifest, RestoredCluster,
+    BackupCatalog, BackupError, BackupManifest, ClusterMarker, RestoredCluster,
     bootstrap_new_cluster::{Predecessor, RestoreTarget, ensure_keys_present},
-    fresh_identifiers::Counters,
+    fresh_identifiers::{self, Counters},
     log_archive::ArchiveReader,
     read_state, restore_loss,
 };
@@ -108,10 +108,13 @@ async fn examine(
     let mut seen = Counters::of_backups(catalog).await?;
     let end = seen.iter().map(|counters| counters.index).max().unwrap_or(0);
 
+    let scratch = target.staging.scratch();
+    // The clusters that went on after this state, and whose last state is not known yet.
+    let mut unexamined = Vec::new();
+    let mut next_invoices = Vec::new();
     let mut loss = None;
     if options.at.is_some() && end > restored.index {
         let events_dir = target.staging.lost_events();
-        let scratch = target.staging.scratch();
         match restore_loss::find(catalog, target.store.clone(), &scratch, events_dir).await {
             Ok((mut found, counters)) => {
                 // The heartbeats of an idle cluster wait for their upload, so a backup can be ahead of the log.
@@ -124,6 +127,10 @@ async fn examine(
                 if let Some(reason) = found.incomplete.as_ref().filter(|_| !options.skips_repetition) {
                     return Err(unknown_loss(reason));
                 }
+                if found.incomplete.is_some() {
+                    unexamined.push(catalog.clone());
+                }
+                next_invoices.clone_from(&found.next_invoices);
                 seen.push(counters);
                 loss = Some(found);
             }
@@ -132,18 +139,36 @@ async fn examine(
                 // A full disk may have cut the registrars' files short.
                 let _ = fs::remove_dir_all(target.staging.lost_events());
                 warnings.push(format!("What this restore takes back is not known: {error}."));
+                unexamined.push(catalog.clone());
             }
         }
     }
 
-    let relatives = Counters::of_relatives(catalog, newest).await;
-    let latest = relatives.iter().map(|counters| counters.time).max();
-    if let Some(latest) = latest.filter(|latest| latest.0 > restored.state_time) {
+    let mut latest = None;
+    for relative in fresh_identifiers::relatives(catalog, newest).await {
+        let counters = Counters::of_backups(&relative).await.unwrap_or_default();
+        let until = counters.iter().map(|it| it.time).max().filter(|until| until.0 > restored.state_time);
+        latest = latest.max(until);
+        seen.extend(counters);
+        // A copy that was never released has sent no invoice.
+        if until.is_some() && ClusterMarker::is_live(&relative.location).await.unwrap_or(true) {
+            unexamined.push(relative);
+        }
+    }
+    if let Some(latest) = latest {
         warnings.push(format!(
             "Another cluster of this registry has backups up to {latest}. What changed there is not listed."
         ));
     }
-    seen.extend(relatives);
+
+    for other in &unexamined {
+        if let Err(error) = fresh_identifiers::add_next_invoices(other, &scratch, &mut next_invoices).await {
+            warnings.push(format!(
+                "The last invoice numbers in {} are not known: {error}. Check them with `restore-hold status`.",
+                other.location
+            ));
+        }
+    }
 
     // The newest manifest knows the latest members, even if its parts are damaged.
     let members = crate::former_members::of_header(&newest.header(location)?)?;
@@ -155,6 +180,7 @@ async fn examine(
         has_current_addresses: false,
         reason,
         seen,
+        next_invoices,
         loss,
         repeats_revocations: !options.skips_repetition,
     })

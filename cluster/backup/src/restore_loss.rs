@@ -10,6 +10,7 @@ use registry::{
     Command, Timestamp,
     billing::InvoiceNumber,
     cluster::lost_changes::{self, LostChange, LostKind},
+    repository::skipped_numbers,
 };
 use std::{
     collections::BTreeMap,
@@ -32,8 +33,8 @@ pub struct TakenBack {
     pub changes: Vec<(LostChange, Repetition)>,
     /// How many of each kind are too many to be listed.
     pub unlisted: BTreeMap<LostKind, usize>,
-    /// The last invoice and the last credit note, if they are lost.
-    pub last_invoices: Vec<InvoiceNumber>,
+    /// The numbers that the next invoices and credit notes would have got.
+    pub(crate) next_invoices: Vec<InvoiceNumber>,
     /// How many events each registrar loses, by clID.
     pub events: BTreeMap<String, usize>,
 }
@@ -143,7 +144,7 @@ impl States {
             incomplete,
             changes: changes.listed.into_iter().map(|change| (change, Repetition::NotTried)).collect(),
             unlisted: changes.unlisted,
-            last_invoices: changes.last_invoices,
+            next_invoices: skipped_numbers::next_invoices(&lost)?,
             events: lost_events::write(&lost, restored.header().index, events_dir)?,
         };
         Ok((loss, end))

@@ -12,6 +12,7 @@ use crate::{
     },
 };
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 use storage::{Read, StorageError};
 
 /// Higher numbers lose digits in JSON.
@@ -68,6 +69,27 @@ impl NumberSeries {
             NumberSeries::CreditNotes { year } => (3, year, number),
         }
     }
+}
+
+/// The next number of each series of invoices or credit notes that has begun, or was raised. Each year has its own.
+pub fn next_invoices(db: &impl Read) -> Result<Vec<InvoiceNumber>, StorageError> {
+    let mut years = BTreeSet::new();
+    for key in db.row_keys(&INVOICE, ..).chain(db.row_keys(&SKIPPED_NUMBERS, ..)) {
+        let (_, year, _) = key?;
+        years.insert(year);
+    }
+
+    let mut found = Vec::new();
+    for year in years {
+        for is_credit in [false, true] {
+            let first = InvoiceNumber { is_credit, year, nth: 1 };
+            let nth = NumberSeries::of_invoice(first).next(db)?;
+            if nth > first.nth {
+                found.push(InvoiceNumber { nth, ..first });
+            }
+        }
+    }
+    Ok(found)
 }
 
 /// Raises the next number of a series. It never falls.

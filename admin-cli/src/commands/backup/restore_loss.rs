@@ -3,10 +3,7 @@
 use crate::output::columns::columns;
 use backup::{Repetition, RestoredCluster, TakenBack};
 use config::paths;
-use registry::{
-    billing::InvoiceNumber,
-    cluster::lost_changes::{LostChange, LostKind},
-};
+use registry::cluster::lost_changes::{LostChange, LostKind};
 use serde::Serialize;
 use std::{collections::BTreeMap, fmt::Write, path::PathBuf};
 
@@ -68,7 +65,6 @@ impl<'a> RestoreLossReport<'a> {
     /// `None` if the archive has nothing after the restored moment.
     pub fn new(restored: &'a RestoredCluster, is_dry_run: bool) -> Option<RestoreLossReport<'a>> {
         let loss: &TakenBack = restored.loss.as_ref()?;
-        let next = |last: &InvoiceNumber| InvoiceNumber { nth: last.nth + 1, ..*last }.to_string();
         let has_files = !is_dry_run && !loss.events.is_empty();
         Some(RestoreLossReport {
             index: loss.index,
@@ -81,7 +77,7 @@ impl<'a> RestoreLossReport<'a> {
                 .collect(),
             unlisted_holds: loss.unlisted.get(&LostKind::Hold).copied().unwrap_or(0),
             unlisted: loss.unlisted.iter().map(|(kind, count)| (kind.as_str(), *count)).collect(),
-            next_invoice_numbers: loss.last_invoices.iter().map(next).collect(),
+            next_invoice_numbers: restored.next_invoices.iter().map(ToString::to_string).collect(),
             events: &loss.events,
             events_dir: has_files.then(|| restored.cluster.data_dir.join(paths::LOST_EVENTS)),
         })
@@ -104,7 +100,7 @@ impl<'a> RestoreLossReport<'a> {
         for number in &self.next_invoice_numbers {
             let _ = writeln!(
                 text,
-                "The numbers before {number} were issued. Skip them with `restore-hold raise-number {number}`."
+                "The numbers before {number} were issued, so the restored registry continues with that one."
             );
         }
 

@@ -1,7 +1,9 @@
 //! A restore hands out no identifier again, and says what it takes back.
 
 use crate::{Harness, START, flipped};
-use backup::{LogArchiver, Repetition, RestoreOptions, RestoredCluster, restore_with};
+use backup::{
+    BackupLocation, ClusterMarker, LogArchiver, Repetition, RestoreOptions, RestoredCluster, restore_with,
+};
 use config::paths;
 use registry::{
     Command, Timestamp,
@@ -104,6 +106,38 @@ async fn case_and_notice_numbers_begin_above_those_in_the_rest_of_the_archive() 
         assert!(series.next(&view).unwrap() > lost, "{series:?}");
     }
     assert_eq!(NumberSeries::Invoices { year: 2027 }.next(&view).unwrap(), 1);
+}
+
+#[tokio::test]
+async fn invoice_numbers_continue_after_the_highest_archived_one() {
+    let skip = |series, next| Command::NumbersSkip(NumbersSkip { series, next });
+    let numbers =
+        |restored: &RestoredCluster| Vec::from_iter(restored.next_invoices.iter().map(ToString::to_string));
+    let invoices = NumberSeries::Invoices { year: 2027 };
+    let (mut harness, at) = Harness::with_revoked_token().await;
+    harness.archive(skip(NumberSeries::Invoices { year: 2026 }, 90)).await;
+    harness.archive(skip(invoices, 4)).await;
+    harness.archive(skip(NumberSeries::CreditNotes { year: 2027 }, 2)).await;
+
+    let restored = harness.restore("log", Some(at)).await.unwrap();
+    assert_eq!(numbers(&restored), ["2026-000090", "2027-000004", "C2027-000002"]);
+    let view = harness.state_of("log", &restored);
+    assert_eq!(invoices.next(&view).unwrap(), 4);
+    assert_eq!(NumberSeries::CreditNotes { year: 2026 }.next(&view).unwrap(), 1);
+
+    // Only a backup beyond the end of the log has this number.
+    harness.run(skip(invoices, 6));
+    harness.back_up().await;
+    assert_eq!(numbers(&harness.restore_without_repetition("backup", at).await)[1], "2027-000006");
+
+    // Only a later cluster has this one.
+    harness.run(skip(invoices, 8));
+    let root = BackupLocation::open_or_create(harness.path("backup").to_str().unwrap()).unwrap();
+    let successor = root.for_cluster("bb");
+    let marker = ClusterMarker::new(&harness.registry.store().view(), &[]).unwrap();
+    marker.write(&successor).await.unwrap();
+    harness.back_up_to(&successor).await;
+    assert_eq!(numbers(&harness.restore("successor", None).await.unwrap()), ["2027-000008"]);
 }
 
 #[tokio::test]

@@ -13,8 +13,8 @@ use std::{collections::BTreeMap, fmt};
 use storage::{Read, Record, StorageError};
 use words::words;
 
-/// `2027-000123`, or `C2027-000004` for a credit note. The numbers of a year have no gaps, unless staff skip some
-/// after a restore.
+/// `2027-000123`, or `C2027-000004` for a credit note. The numbers of a year have no gaps, except for those that
+/// were lost in a restore.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct InvoiceNumber {
     pub is_credit: bool,

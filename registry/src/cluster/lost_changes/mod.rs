@@ -12,7 +12,6 @@ pub use declared::Loss;
 
 use crate::{
     Command, DomainName, RegistrarId,
-    billing::{self, InvoiceNumber},
     engine::{
         event::Event,
         journal::{JournalKey, JournalRow},
@@ -71,8 +70,6 @@ pub struct LostChanges {
     pub listed: Vec<LostChange>,
     /// How many of each kind are beyond [`LISTED_MAX`].
     pub unlisted: BTreeMap<LostKind, usize>,
-    /// The last invoice and the last credit note, if the restored state lacks them.
-    pub last_invoices: Vec<InvoiceNumber>,
 }
 
 /// All that is lost. `of_commands` has what [`of_command`] has found for the lost commands that succeeded.
@@ -108,14 +105,6 @@ pub fn compare(
         }
     }
     all.listed.sort_by_key(|change| change.kind);
-
-    for is_credit in [false, true] {
-        if let Some(last) = billing::invoices(lost, is_credit, None).next().transpose()?
-            && billing::invoice(restored, last.number)?.is_none()
-        {
-            all.last_invoices.push(last.number);
-        }
-    }
     Ok(all)
 }
 

@@ -20,7 +20,7 @@ use registry::{
     domain::DomainCreate,
     engine::event::EventKey,
     registrar::{PostalAddress, RegistrarSetBilling},
-    repository::skipped_numbers::NumberSeries,
+    repository::skipped_numbers::{NumberSeries, next_invoices},
     types::time::Month,
 };
 
@@ -106,6 +106,8 @@ fn tax_is_due_with_the_payment_and_only_once() {
         (totals(&credit), credit.corrects),
         (["58.64", "12.31", "0.00"].map(String::from), Some(first.number))
     );
+    let next = next_invoices(&fixture.view()).unwrap();
+    assert_eq!(Vec::from_iter(next.iter().map(ToString::to_string)), ["2026-000003", "C2026-000002"]);
     // a payment that only covers the debt is no advance
     assert_eq!(balance(&fixture, currency), "-29.04");
     fixture.operate(record_payment("alpha", euro("29.04"), "again"));
