@@ -157,6 +157,14 @@ impl DoctorFinding {
         self.status != FindingStatus::Ok && self.accepted.is_none()
     }
 
+    /// Whether it says that the backups lack something, and nobody has accepted that.
+    pub fn is_missing_backup(&self) -> bool {
+        let is_voters_failure = self.status == FindingStatus::Failure && self.subject.starts_with("node-");
+        self.check == DoctorCheck::Backup.as_str()
+            && self.is_open()
+            && (is_voters_failure || self.subject == "deleted")
+    }
+
     /// Its status, or `accepted`.
     pub fn state(&self) -> &'static str {
         if self.accepted.is_some() { "accepted" } else { self.status.as_str() }

@@ -1,10 +1,10 @@
 //! A backup directory that loses a file of the archived log, and one that is mounted late.
 
-use super::{Shell, change, start_archiving};
+use super::{Shell, change, configure, start_archiving};
 use crate::doctor::{apply_remedy, expect};
 use rustix::fs::{CWD, RenameFlags, renameat_with};
 use std::fs;
-use tests::test_cluster::TestCluster;
+use tests::{admin_cli::admin, test_cluster::TestCluster};
 
 const DRY_RUN: &str = "mkdir -p new; cp cluster.toml new; \
     namingo-admin backup restore --from backup --keys exported.keys --config new/cluster.toml --dry-run --json";
@@ -77,4 +77,21 @@ fn a_late_mount_is_reported_and_leaves_no_hole() {
     change_and_restore(&registry, &shell, "replaced");
     apply_remedy(&registry, LOST, &[]);
     expect(&registry, &["ok backup"]);
+}
+
+#[test]
+fn verify_fails_while_the_archive_lacks_the_last_writes() {
+    let mut registry = TestCluster::start_with_fixed_clock(1, "2026-03-01T12:00:00Z");
+    configure(&mut registry, "backup");
+    registry.configure("log_every_s = 1\n", "log_every_s = 3600\n");
+    registry.restart(1, 0);
+    admin(&registry, "backup create");
+    admin(&registry, "tld create unarchived --minimum-data");
+    admin(&registry, "clock advance 2h");
+    admin(&registry, "tld create later --minimum-data");
+
+    let output = registry.admin_refused(1, &["backup", "verify"]);
+    assert!(output.contains("MISSING: Node 1 finds that the archived log ends"), "{output}");
+    admin(&registry, "backup create");
+    admin(&registry, "backup verify");
 }

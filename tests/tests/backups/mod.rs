@@ -112,8 +112,11 @@ impl Shell {
 
     /// Waits until the archive is complete, and reaches beyond an instant.
     fn wait_archived(&self, registry: &TestCluster, instant: &str) {
+        // With `--from`, it doesn't run `doctor` in each round.
+        let verify = r#"namingo-admin backup verify --json --from "$(sed -n '/^.backup.$/,$p' cluster.toml |
+            grep -m1 '^to = ' | cut -d'"' -f2)""#;
         registry.wait_until("the log is archived", || {
-            let verified = self.try_run("namingo-admin backup verify --json");
+            let verified = self.try_run(verify);
             let verified = verified.map(|text| serde_json::from_str::<Value>(&text).unwrap());
             verified.is_ok_and(|verified| verified["until"].as_str().unwrap() > instant)
         });

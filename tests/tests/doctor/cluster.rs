@@ -221,6 +221,8 @@ fn findings_about_an_edge_and_about_age_go_with_their_remedies() {
     fs::remove_dir_all(last_in(last_in(registry.data_dir.join("backups")).join("history/state"))).unwrap();
     apply_remedy(&registry, "failure backup:node-1: is from 2026-03-01", &[]);
     expect(&registry, &["no backup:node-1", "warning backup:deleted: the newest of them from 2026-03-03"]);
+    let verified = registry.admin_refused(1, &["backup", "verify"]);
+    assert!(verified.contains("MISSING: Backups are gone"), "{verified}");
 
     registry.terminate_node(1);
     registry.configure("to = \"backups\"", "to = \"s3://bucket/main\"");

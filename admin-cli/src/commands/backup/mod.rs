@@ -3,6 +3,7 @@
 //! This folder has backups and restores. It may not know the files' format, which the crate `backup` has.
 
 mod histories;
+mod known_losses;
 pub(crate) mod restore_hold;
 pub(crate) mod restore_loss;
 
@@ -62,7 +63,8 @@ pub enum BackupCommand {
     Show(ShowArgs<BackupSourceArgs>),
     /// Try to restore every backup with the archived log, and name what is damaged (works without a node).
     ///
-    /// The temporary directory (TMPDIR, or else /var/tmp) needs room for one state file.
+    /// If the cluster runs, this also fails for what `doctor` knows its backups to lack, unless you give --from or
+    /// --history. The temporary directory (TMPDIR, or else /var/tmp) needs room for one state file.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin backup verify --from /media/backup\n  \
         namingo-admin backup verify --newest")]
@@ -190,6 +192,8 @@ struct VerifyReport {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     gaps: Vec<[DateTime; 2]>,
     damage: Vec<String>,
+    /// What the running cluster knows that the backups lack; `None` if it was not asked.
+    missing: Option<Vec<String>>,
     keys_checked: bool,
     warning: Option<String>,
 }
@@ -278,6 +282,15 @@ impl BackupSourceArgs {
                  backups fail: see `namingo-admin doctor`"
             ))
         })
+    }
+
+    /// `None` if no node was asked. `--from` and `--history` may name other files than the cluster writes.
+    async fn known_losses(&self, target: &TargetNode, cluster_id: &str) -> Option<Vec<String>> {
+        if self.from.is_some() || self.history.is_some() {
+            return None;
+        }
+        let file = ClusterFile::load(&target.cluster_file(self.config.as_deref())).ok()?;
+        Box::pin(known_losses::ask(target, &file, cluster_id)).await
     }
 
     async fn select(&self, target: &TargetNode) -> Result<SelectedCluster, CliError> {
@@ -373,12 +386,21 @@ async fn verify(
 
     let started = time_spans::local_time();
     let found = backup::verify(&catalog, keys).await?;
-    let stale = found.until.and_then(|until| source.stale_archive(target, until, started));
+    let missing = match found.intact.last() {
+        Some(newest) => source.known_losses(target, &newest.owner.cluster_id).await,
+        None => None,
+    };
+    // The archive's age is only a guess, for want of a node's answer.
+    let stale = found
+        .until
+        .filter(|_| missing.is_none())
+        .and_then(|until| source.stale_archive(target, until, started));
     let checked = VerifyReport {
         sound: found.intact.iter().map(to_view).collect(),
         until: found.until.map(DateTime),
         gaps: found.gaps.iter().map(|(from, to)| [DateTime(*from), DateTime(*to)]).collect(),
         damage: found.damage.iter().map(ToString::to_string).collect(),
+        missing,
         keys_checked: keys.is_some(),
         warning: stale.into_iter().chain(warning).reduce(|first, second| format!("{first}; {second}")),
     };
@@ -401,13 +423,15 @@ async fn verify(
         let mark = if matches!(damage, BackupError::Refused(_)) { "NOT VERIFIED" } else { "DAMAGED" };
         let _ = writeln!(text, "{mark}: {damage}");
     }
+    text.extend(checked.missing.iter().flatten().map(|missing| format!("MISSING: {missing}\n")));
     text.extend(checked.warning.iter().map(|warning| format!("WARNING: {warning}\n")));
     if !checked.keys_checked {
         text.push_str("The sealing keys were not checked; name their file with --keys.\n");
     }
 
-    Ok(CommandOutput::new(&checked, text)?
-        .with_success(checked.damage.is_empty() && !checked.sound.is_empty()))
+    let is_complete = checked.missing.as_ref().is_none_or(Vec::is_empty);
+    let is_sound = checked.damage.is_empty() && !checked.sound.is_empty();
+    Ok(CommandOutput::new(&checked, text)?.with_success(is_sound && is_complete))
 }
 
 /// The next steps for a new cluster that was bootstrapped from another cluster's data.
