@@ -2,9 +2,10 @@
 
 use crate::{
     components::{
-        Alert, Block, Button, Card, Cell, Column, Form, Inline, Line, Page, Section, Severity, Tab, Table,
+        Alert, Block, Button, Card, Cell, Column, FieldKind, Form, Inline, Line, Page, Section, Severity,
+        Tab, Table,
     },
-    forms::{OrShow, Text, form},
+    forms::{Checkbox, OrShow, Text, form},
     i18n::group_digits,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
@@ -14,6 +15,7 @@ use crate::{
     },
     refusal_messages,
     request_context::RequestContext,
+    server::percent_encode,
 };
 use operations::{CloseMonth, Conversion, InvoiceView, MonthClosed, Workflow};
 use registry::{
@@ -32,9 +34,13 @@ form! {
 }
 
 form! {
-    struct CloseForm(ctx, month: Month, rates: &str, draft: &MonthClosed) {
+    /// It has the field of the rates itself, so that a rate that the user has corrected can't be left behind.
+    struct CloseForm(ctx, month: Month, rates: Option<&str>, draft: &MonthClosed) {
         month: Text => hidden(month),
-        rates: Text => hidden(rates),
+        rates: Text = "billing-rates"
+            => only_if(rates.is_some()).value(rates.unwrap_or_default()).hint("billing-rates-hint"),
+        /// It is the first button, so Enter issues nothing.
+        update: Checkbox = "billing-rates-apply" => only_if(rates.is_some()).kind(FieldKind::Submit).value("yes"),
         /// Ties the confirmation to the drafts that the user has seen.
         reviewed: Text => hidden(fingerprint(draft)),
     }
@@ -46,6 +52,11 @@ fn page(ctx: &RequestContext, month: Option<Month>) -> Page {
         None => ctx.t("billing-close"),
     };
     Page::new("invoices", title).breadcrumb("/invoices", ctx.t("menu-invoices"))
+}
+
+/// Leaves out the currencies that the page has offered as `USD=`, and that have no rate yet.
+fn entered_rates(text: &str) -> String {
+    Vec::from_iter(text.split_whitespace().filter(|word| !word.ends_with('='))).join(" ")
 }
 
 fn request(month: Month, rates: &str, dry_run: bool) -> CloseMonth {
@@ -179,69 +190,85 @@ fn waiting(
 }
 
 pub async fn show(ctx: RequestContext) -> PageResult {
+    let rates = entered_rates(ctx.query.get("rates"));
+    Ok(review(&ctx, Month::parse(ctx.query.get("month")), &rates).await?.into())
+}
+
+async fn review(ctx: &RequestContext, wanted: Option<Month>, rates: &str) -> Result<Page, PageError> {
     let months: Vec<Month> = billing::months_to_invoice(&ctx.view)?.into_keys().collect();
-    let wanted = Month::parse(ctx.query.get("month")).filter(|month| months.contains(month));
+    let wanted = wanted.filter(|month| months.contains(month));
     let Some(month) = wanted.or(months.first().copied()) else {
-        return Ok(page(&ctx, None).block(Alert::new(Severity::Ok, ctx.t("billing-close-nothing"))).into());
+        return Ok(page(ctx, None).block(Alert::new(Severity::Ok, ctx.t("billing-close-nothing"))));
     };
 
-    let mut page = page(&ctx, Some(month)).subtitle(ctx.t("billing-close-lede"));
+    let mut page = page(ctx, Some(month)).subtitle(ctx.t("billing-close-lede"));
     if months.len() > 1 {
         let tab = |one: &Month| Tab {
             href: format!("/close-month?month={one}"),
-            text: month_name(&ctx, *one),
+            text: month_name(ctx, *one),
             is_current: *one == month,
         };
         page.tabs = (ctx.t("billing-month"), months.iter().map(tab).collect());
     }
 
     if view::seller(&ctx.view)?.is_none() {
-        return Ok(page
-            .block(Alert::new(Severity::Warn, Inline::link("/seller", ctx.t("billing-missing-seller"))))
-            .into());
+        return Ok(
+            page.block(Alert::new(Severity::Warn, Inline::link("/seller", ctx.t("billing-missing-seller"))))
+        );
     }
 
-    let rates = ctx.query.get("rates");
     let request = request(month, rates, true);
-    let draft = execute(&ctx, &page, request.clone()).await?;
-    let (waiting, currencies) = waiting(&ctx, month, &request)?;
-    page.blocks.extend(font_warning(&ctx, &draft));
-    page.blocks.extend(rate_warnings(&ctx, &draft));
+    let draft = execute(ctx, &page, request.clone()).await?;
+    let (waiting, currencies) = waiting(ctx, month, &request)?;
+    page.blocks.extend(font_warning(ctx, &draft));
+    page.blocks.extend(rate_warnings(ctx, &draft));
     page.blocks.extend(waiting.map(Block::Card));
 
-    if !currencies.is_empty() || !rates.is_empty() {
-        let value = currencies.iter().fold(rates.to_owned(), |text, currency| format!("{text} {currency}="));
-        let fields = RatesForm::fields(&ctx, month, value.trim());
-        let form = Form::new("/close-month", fields, ctx.t("billing-rates-apply"));
-        page = page.block(Card::untitled().section(Form { uses_get: true, ..form }));
-    }
-
+    let offered = currencies.iter().fold(rates.to_owned(), |text, currency| format!("{text} {currency}="));
+    let offered = Some(offered.trim()).filter(|text| !text.is_empty());
     if draft.invoices.is_empty() {
-        return Ok(page.into());
+        if let Some(offered) = offered {
+            let fields = RatesForm::fields(ctx, month, offered);
+            let form = Form::new("/close-month", fields, ctx.t("billing-rates-apply"));
+            page = page.block(Card::untitled().section(Form { uses_get: true, ..form }));
+        }
+        return Ok(page);
     }
 
     let title = ctx.t("billing-drafts");
-    let button = ctx.t_args("billing-issue", &[("n", draft.invoices.len().into())]);
-    let form = Form::new("/close-month", CloseForm::fields(&ctx, month, rates, &draft), button);
-    let form =
-        Form { is_confirmation: true, ..form.hint(ctx.t("billing-issue-hint")).back(&ctx, "/invoices") };
-    let card = Card::new("drafts", title.clone()).section(table(&ctx, title, &draft.invoices, false));
+    let card = Card::new("drafts", title.clone()).section(table(ctx, title, &draft.invoices, false));
     page = page.block(card);
-    page.blocks.extend(conversions(&ctx, &draft));
-    Ok(page.block(Block::ConfirmBar(form)).into())
+    page.blocks.extend(conversions(ctx, &draft));
+
+    let button = ctx.t_args("billing-issue", &[("n", draft.invoices.len().into())]);
+    let form = Form::new("/close-month", CloseForm::fields(ctx, month, offered, &draft), button);
+    let form = form.hint(ctx.t("billing-issue-hint")).back(ctx, "/invoices");
+    if offered.is_some() {
+        // The bar has no room for a field.
+        return Ok(page.form(form));
+    }
+    Ok(page.block(Block::ConfirmBar(Form { is_confirmation: true, ..form })))
 }
 
 /// A second click finds the month closed, and issues nothing.
 pub async fn close(ctx: RequestContext) -> PageResult {
-    let CloseForm { month, rates, reviewed } = CloseForm::parse(&ctx)?;
+    let CloseForm { month, rates, update, reviewed } = CloseForm::parse(&ctx)?;
     let month = Month::parse(&month).ok_or(PageError::NotFound)?;
+    let rates = entered_rates(&rates);
+    if update {
+        return Ok(PageResponse::Redirect(format!(
+            "/close-month?month={month}&rates={}",
+            percent_encode(&rates)
+        )));
+    }
+
     let ctx = RequestContext { view: ctx.latest_view().await, ..ctx };
     let mut page = page(&ctx, Some(month));
 
-    // The drafts may have changed since the user reviewed them.
+    // The drafts or the rates may have changed since the user reviewed them.
     let draft = execute(&ctx, &page, request(month, &rates, true)).await?;
     if !draft.invoices.is_empty() && fingerprint(&draft) != reviewed {
-        let page = page.button(Button::new(format!("/close-month?month={month}"), ctx.t("billing-review")));
+        let page = review(&ctx, Some(month), &rates).await?;
         return Ok(PageResponse::form_error(page, ctx.t("billing-drafts-changed")));
     }
 

@@ -109,6 +109,35 @@ async fn a_draft_shows_its_exchange_rate_and_is_issued_only_with_it() {
 }
 
 #[tokio::test]
+async fn a_corrected_exchange_rate_is_reviewed_and_then_issued() {
+    let harness = Harness::new();
+    change_seller(&harness, |old| Seller { currency: Currency::parse("EUR"), ..old });
+    open_dollars(&harness);
+    let money = Money::parse("-100.00 USD").unwrap();
+    let entry = ManualEntry { registrar: "alpha".into(), money, corrects: None };
+    harness.run_ok(&Actor::operator("test").with_reason("fee"), Command::ManualEntry(entry));
+    advance_days(&harness, 32);
+
+    // The form that issues has the only field of the rates.
+    let draft = harness.get("finance", "/close-month?month=2026-01&rates=USD%3D0.92").await;
+    assert_eq!(draft.text.matches("name=\"rates\"").count(), 1);
+    let issuing = draft.text.split("<form").find(|form| form.contains("name=\"reviewed\"")).unwrap();
+    assert!(issuing.contains("name=\"rates\" type=\"text\""), "{issuing}");
+
+    let reviewed = hidden_field(&draft, "reviewed");
+    let form = [("month", "2026-01"), ("rates", "USD=0.95"), ("reviewed", &*reviewed)];
+    let again = harness.post("finance", "/close-month", &form).await;
+    assert_has(&again, &["Nothing was issued", "1 USD = 0.95 EUR"]);
+
+    let reviewed = hidden_field(&again, "reviewed");
+    let form = [("month", "2026-01"), ("rates", "USD=0.95"), ("reviewed", &*reviewed), ("update", "yes")];
+    assert_eq!(harness.post("finance", "/close-month", &form).await.status, 303);
+    assert_eq!(harness.post("finance", "/close-month", &form[..3]).await.status, 200);
+    let issued = registry::billing::invoices(&harness.view(), false, None).next().unwrap().unwrap();
+    assert_eq!(issued.rate, Some(950_000));
+}
+
+#[tokio::test]
 async fn closing_and_opening_an_account_warn_of_the_other_currency() {
     let harness = Harness::new();
     let path = "/registrars/alpha/close-account";
