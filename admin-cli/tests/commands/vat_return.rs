@@ -82,7 +82,7 @@ async fn an_ambiguous_day_in_a_file_of_payments_is_refused() {
 }
 
 #[tokio::test]
-async fn the_export_warns_of_sales_that_count_with_a_later_advance() {
+async fn a_month_that_is_paid_before_its_close_keeps_its_tax() {
     let node = start().await;
     run_line(&node, "billing seller --vat-at-payment").await;
     advance_days(&node, 60).await;
@@ -91,11 +91,7 @@ async fn the_export_warns_of_sales_that_count_with_a_later_advance() {
     run_line(&node, "billing pay alpha 1210.00_EUR --reference B1").await;
     run_line(&node, "billing close 2027-03").await;
 
-    for (period, is_moved) in [("2027-Q1", true), ("2027-Q2", true), ("2027", false), ("2027-02", false)] {
-        let warnings = run_on(&node, &["billing", "tax", period]).await.err;
-        let warning = "Sales of 2027-03 for 1000.00 EUR without tax count in 2027-04";
-        assert_eq!(warnings.contains(warning), is_moved, "{period}: {warnings}");
-    }
+    assert_eq!(run_line(&node, "billing tax 2027-Q1 --columns net,tax").await, "net,tax\n1000.00,210.00\n");
 }
 
 #[tokio::test]

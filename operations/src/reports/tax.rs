@@ -4,16 +4,13 @@
 use crate::{ApiError, Context, Open, Query, TaxPeriod, context::scan};
 use clap::Args;
 use registry::{
-    billing::{self, Currency, DocumentKind, InvoiceNumber, LedgerEntryKind, Money, TaxRow, TaxTreatment},
+    billing::{self, Currency, DocumentKind, InvoiceNumber, Money, TaxRow, TaxTreatment},
     types::time::Month,
     view,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    fmt,
-};
+use std::{collections::BTreeSet, fmt};
 use storage::{StorageError, View};
 
 /// After how many rows a page ends with its document.
@@ -199,13 +196,6 @@ pub enum TaxGap {
     UnassignedPayments,
     NoExchangeRate(Currency, Month),
     SeveralTaxCurrencies,
-    /// Invoices deduct advances that were paid after their month, and only one of the two months is in the period.
-    LaterAdvances {
-        sold: Month,
-        paid: Month,
-        currency: Currency,
-        net: i64,
-    },
 }
 
 /// `rows` are those of the period.
@@ -241,38 +231,7 @@ pub fn tax_gaps(view: &View, period: TaxPeriod, rows: &[TaxRow]) -> Result<BTree
             gaps.insert(TaxGap::SeveralTaxCurrencies);
         }
     }
-    gaps.extend(later_advances(view, period)?);
     Ok(gaps)
-}
-
-/// A payment between the end of a month and its invoice is taxed as an advance, which that invoice then deducts.
-fn later_advances(view: &View, period: TaxPeriod) -> Result<Vec<TaxGap>, StorageError> {
-    let months = period.months();
-    let mut sums = BTreeMap::<_, i64>::new();
-    for invoice in billing::invoices(view, false, None) {
-        let invoice = invoice?;
-        if Month::of(invoice.issued) < *months.start() {
-            break;
-        }
-
-        // The line that deducts an advance has its number as the class.
-        for item in invoice.items.keys().filter(|item| item.kind == LedgerEntryKind::Payment) {
-            let Some(number) = InvoiceNumber::parse(&item.class) else { continue };
-            let Some(advance) = billing::invoice(view, number)? else { continue };
-            let paid = Month::of(advance.tax_date());
-            if paid > invoice.month && months.contains(&paid) != months.contains(&invoice.month) {
-                *sums.entry((invoice.month, paid, invoice.currency)).or_default() -= item.price;
-            }
-        }
-    }
-
-    let gaps = sums.into_iter().map(|((sold, paid, currency), net)| TaxGap::LaterAdvances {
-        sold,
-        paid,
-        currency,
-        net,
-    });
-    Ok(gaps.collect())
 }
 
 impl fmt::Display for TaxGap {
@@ -289,12 +248,6 @@ impl fmt::Display for TaxGap {
                 f,
                 "Documents of {month} in {currency} have no exchange rate, so their amounts in the tax currency are \
                  empty. Convert those yourself."
-            ),
-            TaxGap::LaterAdvances { sold, paid, currency, net } => write!(
-                f,
-                "Sales of {sold} for {} without tax count in {paid}, because their invoices deduct advances that were \
-                 paid then. Ask your accountant whether to declare them in {sold}.",
-                Money { units: *net, currency: *currency }
             ),
             TaxGap::SeveralTaxCurrencies => f.write_str(
                 "The rows have several tax currencies, so don't add them up. Set yours with `billing seller --currency`.",

@@ -219,7 +219,6 @@ tax-not-invoiced = { $month } ist nicht für alle Konten abgeschlossen, daher k�
 tax-unassigned = Zahlungen dieses Zeitraums sind nicht zugeordnet, daher können Anzahlungsrechnungen fehlen.
 tax-no-rate = Belege für { $month } in { $currency } haben keinen Wechselkurs, daher sind ihre Beträge in der Steuerwährung leer. Rechnen Sie diese selbst um.
 tax-several-currencies = Die Zeilen haben mehrere Steuerwährungen und lassen sich nicht summieren. Legen Sie Ihre in den Rechnungsangaben fest.
-tax-later-advances = Umsätze vom { $month } über { $amount } netto zählen im { $later }, weil ihre Rechnungen Anzahlungen abziehen, die erst dann eingingen. Fragen Sie Ihre Steuerberatung, ob sie im { $month } anzumelden sind.
 billing-seller = Rechnungsangaben
 billing-seller-lede = Diese Angaben stehen auf neuen Rechnungen. Ausgestellte Rechnungen ändern sich nicht.
 billing-legal-name = Firmenname

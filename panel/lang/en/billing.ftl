@@ -219,7 +219,6 @@ tax-not-invoiced = { $month } is not closed for all accounts, so invoices may be
 tax-unassigned = Payments of this period are unassigned, so advance invoices may be missing.
 tax-no-rate = Documents of { $month } in { $currency } have no exchange rate, so their amounts in the tax currency are empty. Convert those yourself.
 tax-several-currencies = The rows have several tax currencies, so don’t add them up. Set yours in the invoice details.
-tax-later-advances = Sales of { $month } for { $amount } without tax count in { $later }, because their invoices deduct advances that were paid then. Ask your accountant whether to declare them in { $month }.
 billing-seller = Invoice details
 billing-seller-lede = These appear on new invoices. Issued invoices don’t change.
 billing-legal-name = Legal name

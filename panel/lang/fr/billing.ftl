@@ -219,7 +219,6 @@ tax-not-invoiced = { $month } n’est pas clôturé pour tous les comptes, des f
 tax-unassigned = Des paiements de cette période ne sont pas affectés, des factures d’acompte peuvent donc manquer.
 tax-no-rate = Des documents de { $month } en { $currency } n’ont pas de taux de change, leurs montants en devise fiscale sont donc vides. Convertissez-les vous-même.
 tax-several-currencies = Les lignes ont plusieurs devises fiscales et ne s’additionnent pas. Indiquez la vôtre dans les informations de facturation.
-tax-later-advances = Des ventes ({ $month }) de { $amount } hors taxe comptent en { $later }, car leurs factures déduisent des acomptes payés ce mois-là. Demandez à votre comptable s’il faut les déclarer en { $month }.
 billing-seller = Informations de facturation
 billing-seller-lede = Elles figurent sur les nouvelles factures. Les factures émises ne changent pas.
 billing-legal-name = Raison sociale

@@ -219,7 +219,6 @@ tax-not-invoiced = { $month } is niet voor alle rekeningen afgesloten, dus er ku
 tax-unassigned = Betalingen uit deze periode zijn niet toegewezen, dus er kunnen voorschotfacturen ontbreken.
 tax-no-rate = Documenten van { $month } in { $currency } hebben geen wisselkoers, dus hun bedragen in de belastingvaluta zijn leeg. Reken die zelf om.
 tax-several-currencies = De rijen hebben meerdere belastingvaluta’s en zijn niet op te tellen. Stel de uwe in bij de factuurgegevens.
-tax-later-advances = Verkopen van { $month } voor { $amount } zonder btw tellen in { $later }, omdat hun facturen voorschotten verrekenen die toen zijn betaald. Vraag uw boekhouder of u ze in { $month } moet aangeven.
 billing-seller = Factuurgegevens
 billing-seller-lede = Deze staan op nieuwe facturen. Uitgegeven facturen veranderen niet.
 billing-legal-name = Statutaire naam

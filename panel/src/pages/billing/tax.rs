@@ -1,6 +1,6 @@
 //! The export of tax for a VAT return, with what its period still lacks.
 
-use super::{account_statement::month_name, format_money};
+use super::account_statement::month_name;
 use crate::{
     components::{Alert, Button, Card, Form, Line, Page, Severity},
     csv_export,
@@ -69,14 +69,6 @@ fn gap_text(ctx: &RequestContext, gap: TaxGap) -> String {
             ctx.t_args("tax-no-rate", &args)
         }
         TaxGap::SeveralTaxCurrencies => ctx.t("tax-several-currencies"),
-        TaxGap::LaterAdvances { sold, paid, currency, net } => {
-            let args = [
-                ("month", month_name(ctx, sold).into()),
-                ("later", month_name(ctx, paid).into()),
-                ("amount", format_money(currency, net).into()),
-            ];
-            ctx.t_args("tax-later-advances", &args)
-        }
     }
 }
 

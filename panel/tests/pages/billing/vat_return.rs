@@ -4,7 +4,7 @@ use super::payments::advance_days;
 use crate::harness::{Harness, assert_has, assert_lacks, confirm, hidden_field};
 use registry::{
     Actor, Command,
-    billing::{AccountSet, Currency, ManualEntry, Money, RecordPayment, Seller, SellerSet, VatAt},
+    billing::{AccountSet, Currency, ManualEntry, Money, Seller, SellerSet, VatAt},
     view,
 };
 
@@ -58,26 +58,6 @@ async fn staff_export_a_quarter_with_a_payment_on_its_day() {
     assert_eq!(harness.get("auditor", "/tax?period=soon&as=csv").await.status, 422);
     assert_lacks(&harness.get("alpha-owner", "/invoices").await, &["href=\"/tax\""]);
     assert_eq!(harness.get("alpha-owner", "/tax?period=2025&as=csv").await.status, 403);
-}
-
-#[tokio::test]
-async fn the_export_warns_of_sales_that_count_with_a_later_advance() {
-    let harness = Harness::new();
-    change_seller(&harness, |old| Seller { vat_at: VatAt::Payment, ..old });
-    let money = Money::parse("-1000.00 EUR").unwrap();
-    let entry = ManualEntry { registrar: "alpha".into(), money, corrects: None };
-    harness.run_ok(&Actor::operator("test").with_reason("fee"), Command::ManualEntry(entry));
-    advance_days(&harness, 32);
-    let money = Money::parse("9000.00 EUR").unwrap();
-    let payment = RecordPayment { registrar: "alpha".into(), money, reference: "B1".into(), day: None };
-    harness.operate(Command::RecordPayment(payment));
-
-    let reviewed = hidden_field(&harness.get("finance", "/close-month?month=2026-01").await, "reviewed");
-    harness.post("finance", "/close-month", &[("month", "2026-01"), ("reviewed", &reviewed)]).await;
-    assert_has(
-        &harness.get("finance", "/tax?period=2026-01").await,
-        &["Sales of Jan", "without tax count in Feb"],
-    );
 }
 
 #[tokio::test]

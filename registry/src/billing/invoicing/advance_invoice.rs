@@ -41,6 +41,15 @@ pub struct AdvancePayment {
     pub left: i64,
     /// In hundredths of a percent.
     pub rate: u16,
+    /// The month of its tax date. `None`: it may have paid for an earlier month, whose invoice must then deduct it.
+    #[serde(with = "storage::Since::<10>")]
+    pub month: Option<Month>,
+}
+
+impl AdvancePayment {
+    fn can_pay_for(self, month: Month) -> bool {
+        self.month.is_none_or(|own| own <= month)
+    }
 }
 
 impl Record for AdvancePayment {}
@@ -65,6 +74,89 @@ fn list_open(
     currency: Currency,
 ) -> Result<Vec<(AdvanceKey, AdvancePayment)>, StorageError> {
     db.range(&ADVANCE, (registrar, currency, 0, 0)..=(registrar, currency, u32::MAX, u64::MAX)).collect()
+}
+
+/// An account as it will be when some of its months are closed.
+struct AfterClosing {
+    /// Without the entries of the other months.
+    balance: i64,
+    /// What those months leave of the advances.
+    advances: Vec<AdvancePayment>,
+}
+
+impl AfterClosing {
+    /// Closes the months before `first_open`. So a payment's tax doesn't depend on whether their invoices are issued yet.
+    fn of(
+        ctx: &RuleContext<'_>,
+        accounts: &mut AccountChanges,
+        registrar: RegistrarId,
+        currency: Currency,
+        first_open: Month,
+    ) -> Result<AfterClosing, StorageError> {
+        let account = accounts.get_mut(ctx, AccountOwner::Registrar(registrar), currency)?;
+        let mut balance = account.invoiced_balance();
+        let mut advances = Vec::from_iter(list_open(ctx, registrar, currency)?.into_iter().map(|(_, it)| it));
+        if !Feature::EndedMonthsKeepTheirTax.is_on(ctx)? {
+            return Ok(AfterClosing { balance, advances });
+        }
+
+        let seller = ctx.get(&SELLER, &0)?;
+        let is_taxed = deducts_advances(ctx, registrar)?;
+        for &(month, sum, _) in account.open.iter().filter(|(month, ..)| *month < first_open) {
+            balance += sum;
+            if !is_taxed {
+                continue;
+            }
+
+            // The account has one sum for a month. If the rate changed in it, what is kept back too much is taxed
+            // when it is spent.
+            let rate = seller.as_ref().and_then(|seller| seller.highest_rate(month)).unwrap_or_default();
+            balance -= tax_on(-sum, rate);
+            let mut unpaid = (-sum).max(0);
+            for advance in advances.iter_mut().filter(|advance| advance.can_pay_for(month)) {
+                let part = advance.left.min(unpaid);
+                advance.left -= part;
+                unpaid -= part;
+                balance += tax_on(part, advance.rate);
+            }
+        }
+        Ok(AfterClosing { balance, advances })
+    }
+
+    /// Only the balance. Most payments find no month to close, and need not read the advances.
+    fn balance_of(
+        ctx: &RuleContext<'_>,
+        accounts: &mut AccountChanges,
+        registrar: RegistrarId,
+        currency: Currency,
+        first_open: Month,
+    ) -> Result<i64, StorageError> {
+        let account = accounts.get_mut(ctx, AccountOwner::Registrar(registrar), currency)?;
+        if account.open.iter().all(|(month, ..)| *month >= first_open) {
+            return Ok(account.invoiced_balance());
+        }
+        Ok(AfterClosing::of(ctx, accounts, registrar, currency, first_open)?.balance)
+    }
+
+    /// The part of the balance that is no advance. Negative if the balance doesn't cover the advances.
+    fn untaxed(&self) -> i64 {
+        self.balance - self.advances.iter().map(|advance| advance.left).sum::<i64>()
+    }
+}
+
+/// Issues an advance invoice, and keeps its sum for the monthly invoices.
+fn issue_advance(
+    ctx: &mut RuleContext<'_>,
+    accounts: &mut AccountChanges,
+    invoice: &mut Invoice,
+    net: i64,
+    rate: u16,
+) -> Result<(), StorageError> {
+    invoice.items = InvoiceItems::from([(InvoiceItem { rate, ..payment_item(net) }, 1)]);
+    let InvoiceNumber { year, nth, .. } = issue(ctx, accounts, invoice)?;
+    let month = Feature::EndedMonthsKeepTheirTax.is_on(ctx)?.then_some(invoice.month);
+    let key = (invoice.registrar, invoice.currency, year, nth);
+    ctx.insert(&ADVANCE, &key, &AdvancePayment { left: net, rate, month })
 }
 
 /// Invoices the tax of a payment that was just posted, or corrects earlier ones if it was reversed. `booked` is its
@@ -119,9 +211,7 @@ pub(crate) fn invoice_payment(
 
     let net = without_tax(taxable_part(ctx, accounts, &invoice, paid.units)?, rate);
     if net > 0 && rate > 0 {
-        invoice.items = InvoiceItems::from([(item(net, rate), 1)]);
-        let InvoiceNumber { year, nth, .. } = issue(ctx, accounts, &mut invoice)?;
-        ctx.insert(&ADVANCE, &(registrar, paid.currency, year, nth), &AdvancePayment { left: net, rate })?;
+        issue_advance(ctx, accounts, &mut invoice, net, rate)?;
     }
 
     Ok(())
@@ -158,10 +248,11 @@ fn credit_uncovered(
     paid: Money,
     booked: Option<Timestamp>,
 ) -> Result<(), RuleError> {
-    let balance =
-        accounts.get_mut(ctx, AccountOwner::Registrar(registrar), paid.currency)?.invoiced_balance();
-    let uncovered = open.iter().map(|(_, advance)| advance.left).sum::<i64>() - balance;
-    for (key, advance, net) in plan_credits(ctx, open, uncovered.min(-paid.units))? {
+    let after = AfterClosing::of(ctx, accounts, registrar, paid.currency, Month::of(ctx.at))?;
+    // What an ended month has used up stays taxed, as it does once that month is closed.
+    let unused: i64 = after.advances.iter().map(|it| it.left + tax_on(it.left, it.rate)).sum();
+    let gross = (-after.untaxed()).min(-paid.units).min(unused);
+    for (key, advance, net) in plan_credits(ctx, open, gross)? {
         credit(ctx, accounts, key, advance, net, booked)?;
     }
     Ok(())
@@ -182,11 +273,11 @@ pub(crate) fn invoice_undone_repayment(
         return invoice_payment(ctx, accounts, registrar, paid, booked);
     }
 
-    let owner = AccountOwner::Registrar(registrar);
+    let month = Month::of(booked.unwrap_or(ctx.at));
     let mut gross = paid.units;
     if deducts_advances(ctx, registrar)? {
         // What pays an invoice that was issued meanwhile was taxed there.
-        gross = gross.min(accounts.get_mut(ctx, owner, paid.currency)?.invoiced_balance());
+        gross = gross.min(AfterClosing::balance_of(ctx, accounts, registrar, paid.currency, month)?);
     }
 
     let notes = credit_notes_of(ctx, undone)?;
@@ -197,8 +288,7 @@ pub(crate) fn invoice_undone_repayment(
     }
 
     // If the registrar has meanwhile paid the debt that the negative payment left, that money is a new advance.
-    let taxed: i64 = list_open(ctx, registrar, paid.currency)?.iter().map(|(_, advance)| advance.left).sum();
-    let untaxed = accounts.get_mut(ctx, owner, paid.currency)?.invoiced_balance() - taxed;
+    let untaxed = AfterClosing::of(ctx, accounts, registrar, paid.currency, month)?.untaxed();
     let units = gross.min(debt).min(untaxed);
     if units > 0 {
         invoice_payment(ctx, accounts, registrar, Money { units, ..paid }, booked)?;
@@ -251,12 +341,9 @@ fn reissue(
         month: Month::of(tax_point.unwrap_or(ctx.at)),
         tax_point,
         buyer: note.recipient(ctx)?,
-        items: InvoiceItems::from([(InvoiceItem { rate, ..payment_item(net) }, 1)]),
         ..note
     };
-    let InvoiceNumber { year, nth, .. } = issue(ctx, accounts, &mut invoice)?;
-    let key = (invoice.registrar, invoice.currency, year, nth);
-    ctx.insert(&ADVANCE, &key, &AdvancePayment { left: net, rate })?;
+    issue_advance(ctx, accounts, &mut invoice, net, rate)?;
     Ok(net + invoice.tax_amount())
 }
 
@@ -329,20 +416,19 @@ fn credit(
     Ok(net + note.tax_amount())
 }
 
-/// The part of a payment that its advance invoice covers. What pays an earlier invoice was taxed there.
+/// The part of a payment that its advance invoice covers. What pays an earlier month is taxed on its invoice.
 fn taxable_part(
     ctx: &RuleContext<'_>,
     accounts: &mut AccountChanges,
     invoice: &Invoice,
     paid: i64,
 ) -> Result<i64, StorageError> {
-    let account = accounts.get_mut(ctx, AccountOwner::Registrar(invoice.registrar), invoice.currency)?;
     let is_well_formed =
         |number: &str| vat_number_syntax::is_well_formed(number, &invoice.buyer.address.country);
     let max = if !Feature::AdvanceInvoiceChecks.is_on(ctx)? {
-        account.balance
+        accounts.get_mut(ctx, AccountOwner::Registrar(invoice.registrar), invoice.currency)?.balance
     } else if invoice.seller.has_vat_id() && invoice.buyer.vat_id.as_deref().is_none_or(is_well_formed) {
-        account.invoiced_balance()
+        AfterClosing::balance_of(ctx, accounts, invoice.registrar, invoice.currency, invoice.month)?
     } else {
         // a payment can't wait for a VAT number, so the tax is left to the monthly invoice, which can
         0
@@ -373,10 +459,14 @@ pub(super) fn deductible(
     db: &impl Read,
     registrar: RegistrarId,
     currency: Currency,
+    month: Month,
     mut net: i64,
 ) -> Result<BTreeMap<InvoiceNumber, i64>, StorageError> {
     let mut all = BTreeMap::new();
     for (key, advance) in list_open(db, registrar, currency)? {
+        if !advance.can_pay_for(month) {
+            continue;
+        }
         let part = advance.left.min(net);
         if part <= 0 {
             break;

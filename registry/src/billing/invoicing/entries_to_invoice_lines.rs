@@ -96,7 +96,8 @@ fn add_up(
         ));
     }
 
-    let advances = if is_taxed { deductible(db, registrar, currency, net(&items))? } else { BTreeMap::new() };
+    let advances =
+        if is_taxed { deductible(db, registrar, currency, month, net(&items))? } else { BTreeMap::new() };
     let rate = rates.get(&currency).copied();
     Ok(Ok(MonthClose { registrar, currency, month, items, credits, advances, rate }))
 }

@@ -3,7 +3,7 @@
 use crate::{
     billing::{
         card_payments::top_up,
-        month_end_invoices::{euro, month, on_credit, reconciled},
+        month_end_invoices::{adjust, close, euro, month, on_credit, pay, reconciled},
         payments::{accept, assign, imbalance, statement},
         reversals::reverse,
         scenarios::seller,
@@ -12,7 +12,7 @@ use crate::{
 };
 use registry::{
     Actor, Command, Refusal, RegistrarId, Timestamp,
-    billing::{self, BankState, LatePayment, PaymentReference, RecordPayment, Seller, VatAt},
+    billing::{self, BankState, ExchangeRates, LatePayment, PaymentReference, RecordPayment, Seller, VatAt},
     crypto::sealed_values,
     engine::tables::PAYMENT,
 };
@@ -152,4 +152,59 @@ fn a_statement_finds_a_payment_by_hand_by_its_day() {
     fixture.operate(Command::BankImport(from_bank(&fixture, "2026-12-01", true)));
     let state = billing::bank_transaction(&fixture.view(), 1).unwrap().unwrap().state;
     assert!(matches!(state, BankState::PossibleDuplicate(_)), "{state:?}");
+}
+
+/// Alpha has paid `advance` and bought for 1,000.00 EUR in March. It is 1 April, and March is not closed.
+fn after_march(level: u8, advance: Option<&str>) -> Fixture {
+    let fixture = on_credit(Fixture::at_level(level), Seller { vat_at: VatAt::Payment, ..seller() });
+    fixture.set(day("2026-03-10"));
+    if let Some(advance) = advance {
+        pay(&fixture, advance);
+    }
+    adjust(&fixture, "-1000.00", None).unwrap();
+    fixture.set(day("2026-04-01T09:00:00Z"));
+    fixture
+}
+
+/// Closes March, whose invoice must be paid already. Returns the tax of March and of April, in cents.
+fn close_march(fixture: &Fixture) -> [i64; 2] {
+    assert_eq!(close(fixture, "2026-03", &ExchangeRates::new())[0].payable, 0);
+    reconciled(fixture, "2026-03");
+    ["2026-03", "2026-04"].map(|of| {
+        let rows = billing::tax_rows(&fixture.view(), month(of)..=month(of)).unwrap();
+        rows.iter().map(|row| row.tax.units).sum::<i64>()
+    })
+}
+
+#[test]
+fn what_pays_an_ended_month_is_no_advance() {
+    for (advance, payments, expected) in [
+        (None, vec!["1210.00"], [21_000, 0]),
+        (None, vec!["605.00", "1815.00"], [21_000, 21_000]),
+        (Some("484.00"), vec!["1210.00"], [21_000, 8400]),
+        (Some("2420.00"), vec!["1210.00"], [42_000, 21_000]),
+        (None, vec!["2420.00", "-1210.00"], [21_000, 0]),
+    ] {
+        let fixture = after_march(10, advance);
+        for amount in &payments {
+            pay(&fixture, amount);
+        }
+        assert_eq!(close_march(&fixture), expected, "{advance:?} {payments:?}");
+    }
+}
+
+#[test]
+fn the_day_of_a_payment_decides_whether_a_month_had_ended() {
+    let fixture = after_march(10, None);
+    fixture.operate(by_hand("1210.00", "2026-03-30"));
+    assert_eq!(taxes(&fixture), ["2026-000001 2026-03-30 210.00 EUR"]);
+    assert_eq!(close_march(&fixture), [21_000, 0]);
+}
+
+#[test]
+fn an_advance_of_level_9_that_paid_an_ended_month_is_not_taxed_twice() {
+    let fixture = after_march(9, None);
+    pay(&fixture, "1210.00");
+    fixture.operate(raise_level(10));
+    assert_eq!(close_march(&fixture), [0, 21_000]);
 }
