@@ -202,7 +202,7 @@ async fn revenue_and_deferred_revenue_of_two_years_are_as_worked_out_by_hand() {
     assert!(texts(&node, "PRAGMA foreign_key_check").is_empty());
 
     let statement = admin(&node, "billing statement alpha EUR").await;
-    let refund = statement.lines().find(|line| line.ends_with(",refunded.aa")).unwrap();
+    let refund = statement.lines().find(|line| line.ends_with(",refunded.aa,")).unwrap();
     assert!(refund.contains(",manual,alpha,"), "{refund}");
 }
 

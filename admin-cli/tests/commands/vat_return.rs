@@ -71,6 +71,17 @@ async fn a_late_payment_is_taxed_and_reconciled_on_its_day() {
 }
 
 #[tokio::test]
+async fn a_statement_has_the_booking_day_of_each_payment() {
+    let node = start().await;
+    run_line(&node, "billing pay alpha 1.00_EUR --reference B1 --day 2026-12-30").await;
+    run_line(&node, "billing pay alpha 2.00_EUR --reference B2").await;
+    assert_eq!(
+        run_line(&node, "billing statement alpha EUR --columns reference,booked").await,
+        "reference,booked\nB2,2027-01-15\nB1,2026-12-30\n"
+    );
+}
+
+#[tokio::test]
 async fn an_ambiguous_day_in_a_file_of_payments_is_refused() {
     let node = start().await;
     let file = "registrar,amount,currency,reference,booking date\n\

@@ -350,7 +350,7 @@ impl PayArgs {
 
 /// How many entries of a statement are held in memory without `--limit`.
 const STATEMENT_LIMIT_DEFAULT: usize = 100_000;
-const STATEMENT_HEADING: [&str; 19] = [
+const STATEMENT_HEADING: [&str; 20] = [
     "entry",
     "at",
     "account",
@@ -370,6 +370,7 @@ const STATEMENT_HEADING: [&str; 19] = [
     "reason",
     "svTRID",
     "refunded object",
+    "booked",
 ];
 
 async fn part_of_statement(
@@ -405,10 +406,16 @@ async fn statement(client: &Client, mut request: ShowStatement) -> Result<Comman
     }
 }
 
-fn statement_row(account: &ShowStatement, e: &EntryView) -> [String; 19] {
+fn statement_row(account: &ShowStatement, e: &EntryView) -> [String; 20] {
     let instant = |at: Option<DateTime>| at.map(|at| at.to_string()).unwrap_or_default();
     let years = if e.years > 0 { e.years.to_string() } else { String::new() };
-    let cells: [&str; 19] = [
+    // A payment has `booked` only if it was posted on a later day.
+    let booked = match &e.booked {
+        Some(day) => day.clone(),
+        None if e.kind.as_str() == registry::billing::LedgerEntryKind::Payment.as_str() => e.at.0.date(),
+        None => String::new(),
+    };
+    let cells: [&str; 20] = [
         &e.entry,
         &e.at.to_string(),
         &account.registrar,
@@ -428,6 +435,7 @@ fn statement_row(account: &ShowStatement, e: &EntryView) -> [String; 19] {
         &e.reason,
         &e.svtrid,
         &registry::types::idn::unicode_name(e.refunded_object.as_deref().unwrap_or_default()),
+        &booked,
     ];
     cells.map(str::to_owned)
 }

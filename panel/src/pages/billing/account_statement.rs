@@ -444,7 +444,7 @@ fn summary_table(ctx: &RequestContext, currency: Currency, month: &MonthSums, ca
 
 /// All entries of the month as CSV, also those that don't fit on a page.
 fn export(ctx: &RequestContext, owner: &AccountOwner, currency: Currency) -> PageResult {
-    const HEAD: [&str; 19] = [
+    const HEAD: [&str; 20] = [
         "time",
         "entry",
         "object",
@@ -464,6 +464,7 @@ fn export(ctx: &RequestContext, owner: &AccountOwner, currency: Currency) -> Pag
         "invoice",
         "domain",
         "reason",
+        "booked",
     ];
 
     let id = owner.id;
@@ -522,6 +523,7 @@ fn csv_row(
         invoice.map(|number| number.to_string()).unwrap_or_default(),
         domain,
         reason,
+        if entry.kind == LedgerEntryKind::Payment { posted.booked().date() } else { String::new() },
     ];
     Ok(cells.map(Into::into).to_vec())
 }

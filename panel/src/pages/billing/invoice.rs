@@ -216,8 +216,10 @@ fn totals(ctx: &RequestContext, invoice: &Invoice) -> Vec<Property> {
 fn export(ctx: &RequestContext, invoice: &Invoice) -> PageResponse {
     let head = ["entry", "class", "zone", "years", "number", "price", "amount", "tax rate", "currency"];
     let mut rows = vec![head.map(Into::into).to_vec()];
+    // No cell says that the document is a credit note.
+    let sign: i64 = if invoice.number.is_credit { -1 } else { 1 };
     for (item, number) in &invoice.items {
-        let show = |units| invoice.currency.format_amount(units);
+        let show = |units: i64| invoice.currency.format_amount(sign * units);
         rows.push(vec![
             account_statement::kind_label(ctx, item.kind).into(),
             item.class.as_str().into(),

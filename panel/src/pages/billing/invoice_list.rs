@@ -37,8 +37,10 @@ fn query(ctx: &RequestContext) -> ListQuery {
     ListQuery::new("/invoices", &["q", "kind", "registrar"], &ctx.query)
 }
 
+/// Negative for a credit note, so that a column of totals adds up.
 fn gross(invoice: &Invoice) -> i64 {
-    invoice.net() + invoice.tax_amount()
+    let total = invoice.net() + invoice.tax_amount();
+    if invoice.number.is_credit { -total } else { total }
 }
 
 impl<'c> Documents<'c> {

@@ -158,3 +158,24 @@ async fn closing_and_opening_an_account_warn_of_the_other_currency() {
     let review = harness.post("finance", "/registrars/alpha/account", &form).await;
     assert_has(&review, &["alpha will pay in EUR instead of USD for .aa"]);
 }
+
+#[tokio::test]
+async fn exports_have_negative_credit_notes_and_the_booking_day() {
+    let harness = Harness::new();
+    change_seller(&harness, |old| Seller { vat_at: VatAt::Payment, ..old });
+    // The first payment also pays an invoice of 1,493.75 EUR.
+    for (amount, reference) in [("1614.75 EUR", "B1"), ("-121.00 EUR", "B2")] {
+        harness.operate(Command::RecordPayment(registry::billing::RecordPayment {
+            registrar: "alpha".into(),
+            money: Money::parse(amount).unwrap(),
+            reference: reference.into(),
+            day: registry::Timestamp::parse("2025-12-30"),
+        }));
+    }
+
+    assert_has(&harness.get("finance", "/invoices?kind=credit").await, &["−121.00"]);
+    assert_has(&harness.get("finance", "/invoices?kind=credit&as=csv").await, &[",-121.00,0.00,EUR,"]);
+    assert_has(&harness.get("finance", "/invoices/C2026-000001?as=csv").await, &[",-100.00,-100.00,"]);
+    let statement = harness.get("alpha-accountant", "/account?as=csv").await;
+    assert_has(&statement, &[",reason,booked\r\n", ",2025-12-30\r\n"]);
+}
