@@ -33,7 +33,8 @@ pub async fn fill(seeder: &Seeder<'_>) -> Result<(), JobError> {
     let colleague =
         |reason: &str| Actor::Operator { who: Staff::User("colleague".into()), reason: reason.into() };
 
-    let credit = ManualEntry { registrar: "tulip".into(), money: setup::euros(15_000), corrects: None };
+    let credit =
+        ManualEntry { registrar: "tulip".into(), money: setup::euros(15_000), corrects: None, invoice: None };
     let request = ApprovalRequest { command: Box::new(Command::ManualEntry(credit)) };
     seeder
         .execute(Command::ApprovalRequest(request), colleague("Our share of their spring campaign"))

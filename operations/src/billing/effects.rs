@@ -29,6 +29,7 @@ pub(crate) fn billing_effects(view: &View, command: &Command) -> Result<Vec<Bill
             let day = payment.day.map(|day| plain("booking day", &day.date()));
             [plain("bank reference", &payment.reference)].into_iter().chain(day).collect()
         }
+        Command::ManualEntry(entry) => Vec::from_iter(entry.invoice.map(|number| plain("invoice", &number))),
         Command::AuctionAllocate(auction) => auction_results(view, auction)?,
         Command::PaymentReverse(reverse) => {
             let payment = billing::find_entry(view, reverse.payment)?;

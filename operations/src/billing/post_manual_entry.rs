@@ -1,6 +1,6 @@
 //! Posts manual entries to the ledger.
 
-use super::parse_amount::parse_amount;
+use super::{invoices::original_number, parse_amount::parse_amount};
 use crate::{
     ApiError, ApiErrorKind, Context, Mutation, Prepared, SubmittedCommand, Workflow, context::scan,
     operation::MutationReply,
@@ -24,17 +24,28 @@ pub struct PostEntry {
     /// The charge to refund in part, or the manual entry to reverse: `charge` or `entry` in a statement.
     #[serde(default)]
     pub of: Option<String>,
+    /// The invoice to credit, instead of `of`. The credit note has its tax rates and its exchange rate.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub invoice: Option<String>,
     /// Why this is done. The journal keeps it, and statements show it.
     pub reason: String,
 }
 
 impl Mutation for PostEntry {
-    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
         let of = self.of.as_deref().map(parse_entry_key).transpose()?;
+        let invoice = match &self.invoice {
+            Some(_) if of.is_some() => {
+                return Err(ApiError::bad_request("invoice", "name an invoice or an entry, not both"));
+            }
+            Some(number) => Some(original_number(&context.view().await?, number)?),
+            None => None,
+        };
         let entry = billing::ManualEntry {
             registrar: self.registrar,
             money: parse_amount(&self.amount)?,
             corrects: of,
+            invoice,
         };
         Ok(Prepared::with_optional_reason(Command::ManualEntry(entry), self.reason))
     }
@@ -58,6 +69,7 @@ impl PostEntries {
                 registrar: entry.registrar.clone(),
                 money: parse_amount(&entry.amount)?,
                 corrects: of,
+                invoice: None,
             })
         };
         (1..)

@@ -4,6 +4,7 @@ move-domain-text = Der Wechsel ist kostenlos, verlängert nicht und braucht kein
 credit-registrar = Betrag gutschreiben
 credit-text = Der Saldo ändert sich sofort oder, falls nötig, mit der Freigabe. Die Buchung wird beim Monatsabschluss abgerechnet und erst dann mit offenen Rechnungen verrechnet.
 credit-amount-hint = Vor Steuern. Ein negativer Betrag belastet den Registrar.
+credit-invoice-hint = Gilt die Gutschrift einer Rechnung, geben Sie deren Nummer ein. Sie erhält dann deren Steuersatz und Wechselkurs.
 credit-reason-hint = Der Registrar sieht ihn im Kontoauszug.
 credit-no-account = Dieser Registrar hat noch kein Konto. Eröffnen Sie zuerst eines.
 credit-post = Buchen

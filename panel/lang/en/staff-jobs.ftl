@@ -4,6 +4,7 @@ move-domain-text = The move is free, adds no year and needs no authorization cod
 credit-registrar = Credit registrar
 credit-text = The balance changes now, or on approval if one is needed. The entry is invoiced when the month is closed, and only then counts toward open invoices.
 credit-amount-hint = Before tax. Enter a negative amount to debit the registrar.
+credit-invoice-hint = If the credit is for an invoice, enter its number. The credit note then has its tax rate and exchange rate.
 credit-reason-hint = The registrar sees it in its statement.
 credit-no-account = This registrar has no account yet. Open one first.
 credit-post = Post entry

@@ -4,6 +4,7 @@ move-domain-text = Le déplacement est gratuit, sans prolongation ni code d’au
 credit-registrar = Créditer le bureau
 credit-text = Le solde change immédiatement, ou dès l’approbation si elle est requise. L’écriture est facturée à la clôture du mois, et n’est imputée qu’alors sur les factures ouvertes.
 credit-amount-hint = Hors taxes. Un montant négatif débite le bureau.
+credit-invoice-hint = Si le crédit porte sur une facture, saisissez son numéro. L’avoir reprend alors son taux de TVA et son taux de change.
 credit-reason-hint = Le bureau le voit dans son relevé.
 credit-no-account = Ce bureau n’a pas encore de compte. Ouvrez-en un d’abord.
 credit-post = Passer l’écriture

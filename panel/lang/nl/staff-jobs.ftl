@@ -4,6 +4,7 @@ move-domain-text = De verplaatsing is gratis, verlengt niet en vereist geen auto
 credit-registrar = Registrar crediteren
 credit-text = Het saldo verandert direct, of na goedkeuring als die nodig is. De boeking wordt bij de maandafsluiting gefactureerd en pas dan met open facturen verrekend.
 credit-amount-hint = Exclusief btw. Een negatief bedrag debiteert de registrar.
+credit-invoice-hint = Geldt het tegoed voor een factuur, vul dan het nummer in. De creditnota krijgt dan het btw-tarief en de wisselkoers daarvan.
 credit-reason-hint = De registrar ziet dit op het afschrift.
 credit-no-account = Deze registrar heeft nog geen rekening. Open er eerst een.
 credit-post = Boeken

@@ -396,7 +396,7 @@ impl Harness {
         for handle in ["alpha", "beta"] {
             self.add_registrar(handle);
             let money = Money { units: -123_450, currency: Currency::parse("EUR").unwrap() };
-            let entry = ManualEntry { registrar: handle.into(), money, corrects: None };
+            let entry = ManualEntry { registrar: handle.into(), money, corrects: None, invoice: None };
             self.run_ok(&Actor::operator("test").with_reason("agreed"), Command::ManualEntry(entry));
         }
         for name in old_domains {

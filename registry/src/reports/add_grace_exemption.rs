@@ -133,7 +133,8 @@ impl Rule for AgpExempt {
                 return Err(RuleError::Superseded);
             }
             let money = Money { units: -posted.entry.money.units, ..posted.entry.money };
-            ManualEntry { registrar: self.registrar.clone(), money, corrects: Some(charge) }.apply(ctx)?;
+            ManualEntry { registrar: self.registrar.clone(), money, corrects: Some(charge), invoice: None }
+                .apply(ctx)?;
         }
 
         let reason =

@@ -246,7 +246,7 @@ pinned! { commands Command {
     ProviderSet = publication::provider("a", None),
     ProviderRemove = Command::ProviderRemove(ProviderRemove { name: "a".into() }),
     UsageCount = Command::UsageCount(Box::default()),
-    ManualEntry = Command::ManualEntry(ManualEntry { registrar: String::new(), money: euro(), corrects: None }),
+    ManualEntry = Command::ManualEntry(ManualEntry { registrar: String::new(), money: euro(), corrects: None, invoice: None }),
     SellerSet = Command::SellerSet(Box::new(SellerSet { seller: seller() })),
     MonthClose = Command::MonthClose(Box::new(MonthClose { registrar: RegistrarId(1), currency: euro().currency, month: Month::default(), items: InvoiceItems::new(), credits: BTreeMap::new(), advances: BTreeMap::new(), rate: None })),
     PolicyApply = Command::PolicyApply(Box::new(PolicyApply { policy: new_policy(), labels: Vec::new(), staged: None })),

@@ -223,6 +223,9 @@ pub struct AdjustArgs {
     /// The charge to refund in part, or the manual entry to reverse, from the "entry" column of a statement
     #[arg(long = "entry", value_name = "ENTRY")]
     of: Option<String>,
+    /// The invoice to credit, as for a write-off. The credit note has its tax rates and its exchange rate
+    #[arg(long, value_name = "NUMBER", conflicts_with_all = ["of", "file"])]
+    invoice: Option<String>,
     /// A CSV or .xlsx file with the columns REGISTRAR,AMOUNT,CURRENCY and optionally ENTRY, "-" for standard input:
     /// all are posted, or none
     #[arg(long, value_name = "FILE", conflicts_with_all = ["registrar", "of"])]
@@ -319,7 +322,9 @@ impl AdjustArgs {
         let reason = self.reason;
         let posted = match (self.registrar, self.amount) {
             (Some(registrar), Some(amount)) => {
-                client.call(&PostEntry { registrar, amount, of: self.of, reason }).await?
+                client
+                    .call(&PostEntry { registrar, amount, of: self.of, invoice: self.invoice, reason })
+                    .await?
             }
             _ => {
                 posting_files::post_manual_entries(client, &self.file.unwrap_or_else(|| "-".into()), reason)

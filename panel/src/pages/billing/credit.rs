@@ -2,7 +2,7 @@
 
 use crate::{
     components::{Alert, Form, Page, Severity},
-    forms::{Amount, Options, OrShow, Reason, Text, form},
+    forms::{Amount, Optional, Options, OrShow, Reason, Text, form},
     page_error::PageError,
     page_response::PageResult,
     request_context::RequestContext,
@@ -19,6 +19,7 @@ form! {
     struct CreditForm(ctx, currencies: Options) {
         amount: Amount => hint("credit-amount-hint").required(),
         currency: Text => select(currencies).or_query(),
+        invoice: Optional = "billing-invoice" => hint("credit-invoice-hint"),
         reason: Reason => hint("credit-reason-hint"),
     }
 }
@@ -49,7 +50,7 @@ pub fn page(ctx: &RequestContext) -> Result<Page, PageError> {
 
 pub async fn submit(ctx: RequestContext) -> PageResult {
     let page = page(&ctx)?;
-    let CreditForm { amount, reason, .. } = CreditForm::parse(&ctx).or_show(&page)?;
+    let CreditForm { amount, invoice, reason, .. } = CreditForm::parse(&ctx).or_show(&page)?;
     if amount.units == 0 {
         return Err(page.error_at("amount", ctx.t("amount-unreadable")));
     }
@@ -58,6 +59,6 @@ pub async fn submit(ctx: RequestContext) -> PageResult {
     let done = format!("{}?in={}", account_path(&ctx), amount.currency);
     let title = command_title::text(&ctx, &operations::command_title::manual_entry(handle, amount), handle);
     let dialog = Dialog::new(title.unwrap_or_default(), ctx.t("credit-post"), done);
-    let entry = PostEntry { registrar: handle.into(), amount: amount.to_string(), of: None, reason };
+    let entry = PostEntry { registrar: handle.into(), amount: amount.to_string(), of: None, invoice, reason };
     preview::propose(&ctx, entry, dialog.explain(ctx.t("credit-text")), Some(page)).await
 }

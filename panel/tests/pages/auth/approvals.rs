@@ -156,8 +156,12 @@ async fn bulk_action_is_approved_with_one_decision() {
 async fn approver_sees_effects_beyond_object_fields() {
     let harness = Harness::new();
     let currency = Currency::parse("EUR").unwrap();
-    let book =
-        ManualEntry { registrar: "beta".into(), money: Money { units: 777_700, currency }, corrects: None };
+    let book = ManualEntry {
+        registrar: "beta".into(),
+        money: Money { units: 777_700, currency },
+        corrects: None,
+        invoice: None,
+    };
     let mut seller =
         storage::Read::get(&harness.view(), &registry::engine::tables::SELLER, &0).unwrap().unwrap();
     seller.approval_threshold.0.push((currency, 999_900));

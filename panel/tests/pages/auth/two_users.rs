@@ -121,7 +121,7 @@ async fn every_form_that_needs_approval_is_completed() {
 async fn requests_without_a_form_are_approved_in_the_panel() {
     let harness = harness();
     let money = Money { units: 777_700, currency: Currency::parse("EUR").unwrap() };
-    let entry = ManualEntry { registrar: "beta".into(), money, corrects: None };
+    let entry = ManualEntry { registrar: "beta".into(), money, corrects: None, invoice: None };
     let lock = ContactUpdate {
         handle: "beta-owner".into(),
         add: vec!["serverDeleteProhibited".into()],

@@ -270,8 +270,12 @@ async fn the_sellers_bank_account_reaches_the_invoice_page() {
 #[tokio::test]
 async fn a_month_is_reviewed_and_closed_once() {
     let harness = Harness::new();
-    let entry =
-        ManualEntry { registrar: "alpha".into(), money: Money::parse("-10.00 EUR").unwrap(), corrects: None };
+    let entry = ManualEntry {
+        registrar: "alpha".into(),
+        money: Money::parse("-10.00 EUR").unwrap(),
+        corrects: None,
+        invoice: None,
+    };
     harness.run_ok(&Actor::operator("test").with_reason("fee"), Command::ManualEntry(entry));
     advance_days(&harness, 31);
     assert_has(&harness.get("finance", "/").await, &["href=\"/close-month\""]);

@@ -48,6 +48,7 @@ fn play(harness: &Harness, number: usize, step: u8) {
                 registrar: "alpha".into(),
                 money: money(100),
                 corrects: it.entry.charge,
+                invoice: None,
             };
             Command::ManualEntryBatch(ManualEntryBatch { entries: charges.map(refund).collect() })
         }

@@ -67,7 +67,7 @@ async fn a_draft_shows_its_exchange_rate_and_is_issued_only_with_it() {
     open_dollars(&harness);
     for _ in 0..2 {
         let money = Money::parse("-330.00 USD").unwrap();
-        let entry = ManualEntry { registrar: "alpha".into(), money, corrects: None };
+        let entry = ManualEntry { registrar: "alpha".into(), money, corrects: None, invoice: None };
         harness.run_ok(&Actor::operator("test").with_reason("fee"), Command::ManualEntry(entry));
         harness.advance(31 * 86_400_000);
     }
@@ -94,7 +94,7 @@ async fn a_corrected_exchange_rate_is_reviewed_and_then_issued() {
     change_seller(&harness, |old| Seller { currency: Currency::parse("EUR"), ..old });
     open_dollars(&harness);
     let money = Money::parse("-100.00 USD").unwrap();
-    let entry = ManualEntry { registrar: "alpha".into(), money, corrects: None };
+    let entry = ManualEntry { registrar: "alpha".into(), money, corrects: None, invoice: None };
     harness.run_ok(&Actor::operator("test").with_reason("fee"), Command::ManualEntry(entry));
     advance_days(&harness, 32);
 
@@ -146,7 +146,7 @@ async fn closing_and_opening_an_account_warn_of_the_other_currency() {
 
     for (amount, expects_payments) in [("-100000.00 EUR", true), ("200000.00 EUR", false)] {
         let money = Money::parse(amount).unwrap();
-        let entry = ManualEntry { registrar: "alpha".into(), money, corrects: None };
+        let entry = ManualEntry { registrar: "alpha".into(), money, corrects: None, invoice: None };
         harness.run_ok(&Actor::operator("test").with_reason("fee"), Command::ManualEntry(entry));
         let page = harness.get("alpha-owner", "/account?in=EUR").await;
         assert_eq!(page.text.contains("how-to-pay"), expects_payments);

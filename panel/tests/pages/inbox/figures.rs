@@ -62,7 +62,10 @@ async fn half_of_the_names_are_deleted_early_and_one_charge_is_partly_refunded()
     create(12);
     let corrects = Some(harness.domain("name12.aa").graces[0].charge);
     let money = Money::parse("3.00 EUR").unwrap();
-    harness.run_ok(&staff, Command::ManualEntry(ManualEntry { registrar: "alpha".into(), money, corrects }));
+    harness.run_ok(
+        &staff,
+        Command::ManualEntry(ManualEntry { registrar: "alpha".into(), money, corrects, invoice: None }),
+    );
 
     harness.operate(add_user("auditor", Role::Auditor, None));
     harness.log_in("auditor", 1);

@@ -71,8 +71,12 @@ async fn with_open_work() -> Harness {
     )
     .await;
     harness.run_ok(&operator, add_user("author", Role::Finance, None));
-    let credit =
-        ManualEntry { registrar: "beta".into(), money: Money::parse("5.00 EUR").unwrap(), corrects: None };
+    let credit = ManualEntry {
+        registrar: "beta".into(),
+        money: Money::parse("5.00 EUR").unwrap(),
+        corrects: None,
+        invoice: None,
+    };
     harness.run_ok(
         &actor(&harness, "author"),
         Command::ApprovalRequest(ApprovalRequest { command: Box::new(Command::ManualEntry(credit)) }),
@@ -407,8 +411,12 @@ async fn funds_are_a_task_while_they_are_low() {
     let alpha = actor(&harness, "alpha-owner").registrar().unwrap();
     let account = registry::billing::account(&harness.view(), alpha, currency).unwrap().unwrap();
     for (units, is_low) in [(800_001 - account.available(), false), (-1, true), (1, false)] {
-        let entry =
-            ManualEntry { registrar: "alpha".into(), money: Money { units, currency }, corrects: None };
+        let entry = ManualEntry {
+            registrar: "alpha".into(),
+            money: Money { units, currency },
+            corrects: None,
+            invoice: None,
+        };
         harness.run_ok(&operator, Command::ManualEntry(entry));
         assert_eq!(task(&harness, "alpha-accountant", "funds").await.is_some(), is_low, "{units}");
         assert_eq!(task(&harness, "beta-accountant", "funds").await, None);

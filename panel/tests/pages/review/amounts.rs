@@ -224,6 +224,7 @@ async fn a_repeated_credit_or_debit_gets_a_warning() {
         registrar: registrar.into(),
         money: registry::billing::Money { units, currency },
         corrects: None,
+        invoice: None,
     };
     let page_of = async |author: &str, command| {
         harness.run_ok(&harness.user(author).actor("agreed"), operations::approval_request(command));

@@ -198,8 +198,12 @@ async fn the_basis_follows_a_limit_but_not_the_balance_or_the_time() {
     let first = basis();
 
     harness.advance(60_000);
-    let entry =
-        ManualEntry { registrar: "alpha".into(), money: Money { units: -100, currency }, corrects: None };
+    let entry = ManualEntry {
+        registrar: "alpha".into(),
+        money: Money { units: -100, currency },
+        corrects: None,
+        invoice: None,
+    };
     harness.run_ok(&Actor::operator("test").with_reason("agreed"), Command::ManualEntry(entry));
     assert_ne!(account().unwrap().unwrap().balance, balance);
     assert_eq!(basis(), first);

@@ -61,6 +61,17 @@ fn add_up(
     let mut without_rate = None;
     for_each_price(db, key, |posted, price| {
         let item = item(db, &mut tlds, posted, price)?;
+        if price < 0
+            && let Some(number) = posted.entry.credited_invoice()
+            && let Some(old) = by_number(db, number)?
+        {
+            for (rate, price) in old.divide_by_rate(-price) {
+                let share = InvoiceItem { price, rate, ..item.clone() };
+                *credits.entry(number).or_default().entry(share).or_default() += 1;
+            }
+            return Ok(());
+        }
+
         let (items, item) = if price < 0
             && let Some(number) = older_invoice(db, posted, month)?
         {
@@ -231,6 +242,10 @@ impl InvoiceFinder {
         let own = billed(db, posted)?;
         if entry.money.units <= 0 {
             return Ok(own);
+        }
+
+        if let Some(of) = entry.credited_invoice() {
+            return self.credit_note(db, of, entry.month);
         }
 
         let corrected = match (entry.reverses(), entry.charge) {

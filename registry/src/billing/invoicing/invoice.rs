@@ -170,6 +170,27 @@ impl Invoice {
         sold.map(|(item, count)| item.price * i64::from(*count)).sum()
     }
 
+    /// Divides a credit of `net` among the tax rates, in proportion to what was sold at each.
+    pub(super) fn divide_by_rate(&self, net: i64) -> BTreeMap<u16, i64> {
+        let mut shares = BTreeMap::<u16, i64>::new();
+        for (item, count) in self.items.iter().filter(|(item, _)| item.kind != LedgerEntryKind::Payment) {
+            *shares.entry(item.rate).or_default() += item.price * i64::from(*count);
+        }
+        shares.retain(|_, sold| *sold > 0);
+
+        // Each rate takes its part of what is left, so the last one takes what rounding has left over.
+        let mut sold_left: i64 = shares.values().sum();
+        let mut net_left = net;
+        for share in shares.values_mut() {
+            let part = i128::from(net_left) * i128::from(*share) / i128::from(sold_left);
+            sold_left -= *share;
+            *share = i64::try_from(part).unwrap_or(net_left);
+            net_left -= *share;
+        }
+        shares.retain(|_, share| *share != 0);
+        shares
+    }
+
     /// Whether it is for a payment that came in, before anything was bought.
     pub fn is_advance(&self) -> bool {
         !self.items.is_empty() && self.items.keys().all(|item| item.kind == LedgerEntryKind::Payment)

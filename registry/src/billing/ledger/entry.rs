@@ -3,7 +3,7 @@
 
 use crate::{
     RegistrarId, TldId,
-    billing::{AccountOwner, Currency, Money, PricedBy, account},
+    billing::{AccountOwner, Currency, InvoiceNumber, Money, PricedBy, account},
     engine::{
         event::{BillableService, Event, EventKey},
         journal::JournalRow,
@@ -117,6 +117,11 @@ impl LedgerEntry {
     /// The manual entry that this one reverses.
     pub fn reverses(&self) -> Option<EventKey> {
         if self.kind == LedgerEntryKind::Manual { EventKey::parse(&self.reference) } else { None }
+    }
+
+    /// The invoice that a manual entry credits as a whole or in part.
+    pub fn credited_invoice(&self) -> Option<InvoiceNumber> {
+        if self.kind == LedgerEntryKind::Manual { InvoiceNumber::parse(&self.reference) } else { None }
     }
 
     /// The account on the other side.

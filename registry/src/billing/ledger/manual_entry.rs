@@ -9,13 +9,13 @@ use super::{
 };
 use crate::{
     Feature, RegistrarId,
-    billing::{LedgerEntryKind, Money, PostedEntry, Seller},
+    billing::{self, Invoice, InvoiceNumber, LedgerEntryKind, Money, PostedEntry, Seller},
     domain,
     engine::{
         actor::Actor,
         event::EventKey,
         outcome::Reply,
-        refusal::{Refusal, RuleError},
+        refusal::{CommandField, Refusal, RuleError},
         rule::{Rule, RuleContext},
         tables::{REFUNDED, SELLER},
     },
@@ -33,6 +33,9 @@ pub struct ManualEntry {
     pub money: Money,
     /// The charge that this entry partly refunds, or the manual entry that it reverses.
     pub corrects: Option<EventKey>,
+    /// The invoice that this entry credits, if it corrects no single entry. Its credit note has that invoice's rates.
+    #[serde(with = "storage::Since::<10>")]
+    pub invoice: Option<InvoiceNumber>,
 }
 
 /// Whether the amount is above the approval threshold.
@@ -87,7 +90,12 @@ impl Rule for ManualEntry {
                 self.reverse(ctx, &original)?;
                 (posted.charge, posted.reference) = (original.entry.charge, original.key.to_string().into());
             }
-            None => {}
+            None => {
+                if let Some(number) = self.invoice {
+                    self.ensure_creditable(ctx, registrar, number)?;
+                    posted.reference = number.to_string().into();
+                }
+            }
         }
 
         let mut accounts = AccountChanges::default();
@@ -163,6 +171,36 @@ impl ManualEntry {
             }
             None => Ok(Corrected::Charge(of, charge_of(ctx, of)?.filter(is_own).ok_or_else(missing)?)),
         }
+    }
+
+    /// A credit can't exceed what the invoice's credit notes have left of it.
+    fn ensure_creditable(
+        &self,
+        ctx: &RuleContext<'_>,
+        registrar: RegistrarId,
+        number: InvoiceNumber,
+    ) -> Result<(), RuleError> {
+        let currency = self.money.currency;
+        let is_own = |it: &Invoice| !number.is_credit && it.registrar == registrar && it.currency == currency;
+        let Some(found) = billing::invoice(ctx, number)?.filter(is_own) else {
+            let object = format!("the invoice {number} of {} in {currency}", self.registrar);
+            return Err(Refusal::NotFound { about: CommandField::Object, object }.into());
+        };
+
+        let mut left = found.sold();
+        for note in billing::invoices(ctx, true, None) {
+            let note = note?;
+            if note.issued < found.issued {
+                break;
+            }
+            if note.corrects == Some(number) {
+                left -= note.sold();
+            }
+        }
+        if !(1..=left).contains(&self.money.units) {
+            return Err(Refusal::RefundTooLarge { left: Money { units: left.max(0), currency } }.into());
+        }
+        Ok(())
     }
 
     /// Reverses a manual entry, once and as a whole. What it refunded of a charge can be refunded again.

@@ -77,7 +77,12 @@ pub fn label_batch(labels: &[&str], note: Option<&str>) -> Command {
 }
 
 fn entry(amount: &str) -> ManualEntry {
-    ManualEntry { registrar: "alpha".into(), money: Money::parse(amount).unwrap(), corrects: None }
+    ManualEntry {
+        registrar: "alpha".into(),
+        money: Money::parse(amount).unwrap(),
+        corrects: None,
+        invoice: None,
+    }
 }
 
 fn post(amount: &str) -> Command {

@@ -108,7 +108,12 @@ fn next(fixture: &Fixture, rng: &mut Rng, nth: usize) -> (Actor, Command) {
             let of = grace.map(|grace| grace.charge);
             (
                 operator().with_reason("case 7"),
-                Command::ManualEntry(ManualEntry { registrar: handle, money: euro(100), corrects: of }),
+                Command::ManualEntry(ManualEntry {
+                    registrar: handle,
+                    money: euro(100),
+                    corrects: of,
+                    invoice: None,
+                }),
             )
         }
         21 => (operator(), set_policy(fixture, "example", prices(rng))),
@@ -126,7 +131,12 @@ fn next(fixture: &Fixture, rng: &mut Rng, nth: usize) -> (Actor, Command) {
         ),
         27 => (operator().with_reason("sold"), move_domain(&name, &handle)),
         28 => {
-            let entry = |units| ManualEntry { registrar: handle.clone(), money: euro(units), corrects: None };
+            let entry = |units| ManualEntry {
+                registrar: handle.clone(),
+                money: euro(units),
+                corrects: None,
+                invoice: None,
+            };
             (
                 operator().with_reason("rebates"),
                 Command::ManualEntryBatch(ManualEntryBatch { entries: vec![entry(150), entry(-50)] }),
@@ -235,7 +245,12 @@ fn correction(fixture: &Fixture, rng: &mut Rng) -> Command {
         }
         other => (200, other.and_then(|found| found.entry.charge_at(found.key))),
     };
-    Command::ManualEntry(ManualEntry { registrar: "beta".into(), money: euro(units), corrects: of })
+    Command::ManualEntry(ManualEntry {
+        registrar: "beta".into(),
+        money: euro(units),
+        corrects: of,
+        invoice: None,
+    })
 }
 
 /// Checks that the history has refunded a fee without a service, and has taken back a refund.

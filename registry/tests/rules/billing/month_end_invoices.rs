@@ -189,7 +189,7 @@ fn reconciliation_finds_a_missing_cent() {
     fixture.done(&ALPHA, create(domain("a.example")));
     fixture.done(&BETA, create(domain("b.example")));
     fixture.done(&BETA, delete("b.example"));
-    let entry = ManualEntry { registrar: "alpha".into(), money: euro("0.01"), corrects: None };
+    let entry = ManualEntry { registrar: "alpha".into(), money: euro("0.01"), corrects: None, invoice: None };
     fixture.done(&operator().with_reason("rounding"), Command::ManualEntry(entry));
     let reconciliation = reconciled(&fixture, "2026-01");
     assert!(
@@ -269,7 +269,7 @@ pub fn pay(fixture: &Fixture, amount: &str) {
 
 /// The manual entry, or the word of its refusal.
 pub fn adjust(fixture: &Fixture, amount: &str, of: Option<EventKey>) -> Result<PostedEntry, &'static str> {
-    let book = ManualEntry { registrar: "alpha".into(), money: euro(amount), corrects: of };
+    let book = ManualEntry { registrar: "alpha".into(), money: euro(amount), corrects: of, invoice: None };
     match fixture.run(&operator().with_reason("agreed"), Command::ManualEntry(book)) {
         registry::Outcome::Done(_) => Ok(newest_entry(fixture)),
         registry::Outcome::Refused(no) => Err(no.reason()),
@@ -508,7 +508,12 @@ fn reconciliation_reports_tax_in_two_currencies() {
 #[test]
 fn the_largest_amounts_get_the_right_tax() {
     let fixture = on_credit(Fixture::new(), seller());
-    let max = ManualEntry { registrar: "alpha".into(), money: euro("-100000000000.00"), corrects: None };
+    let max = ManualEntry {
+        registrar: "alpha".into(),
+        money: euro("-100000000000.00"),
+        corrects: None,
+        invoice: None,
+    };
     let twice = Command::ManualEntryBatch(ManualEntryBatch { entries: vec![max.clone(); 2] });
     assert_eq!(fixture.refused(&operator().with_reason("fee"), twice).reason(), "money_invalid");
     (0..500)

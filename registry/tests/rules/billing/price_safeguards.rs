@@ -225,6 +225,7 @@ fn large_credits_and_waivers_need_approval() {
         registrar: "alpha".into(),
         money: Money { units, currency: euro },
         corrects: None,
+        invoice: None,
     };
     let rebates =
         |count: usize| Command::ManualEntryBatch(ManualEntryBatch { entries: vec![entry(1000); count] });

@@ -31,7 +31,7 @@ fn dollar() -> Currency {
 fn charge_dollars(fixture: &Fixture, registrar: &str, units: i64) {
     fixture.operate(set_account(registrar, dollar(), None));
     let money = Money { units: -units, currency: dollar() };
-    let entry = ManualEntry { registrar: registrar.into(), money, corrects: None };
+    let entry = ManualEntry { registrar: registrar.into(), money, corrects: None, invoice: None };
     fixture.done(&operator().with_reason("fee"), Command::ManualEntry(entry));
 }
 
@@ -95,6 +95,40 @@ fn the_rows_of_a_document_add_up_to_the_converted_tax_that_it_states() {
     assert_eq!(invoice.tax_in_seller_currency(), Some(euro("1.01")));
     let converted = Vec::from_iter(rows(&fixture, "2026-01").iter().map(|it| it.tax_in_tax_currency));
     assert_eq!(converted, [Some(euro("0.51")), Some(euro("0.50"))]);
+}
+
+#[test]
+fn a_credit_for_an_invoice_has_its_tax_rates_and_its_exchange_rate() {
+    let change = Timestamp::parse("2026-01-15").unwrap();
+    let rates = vec![(Timestamp(0), 1000), (change, 2000)];
+    let fixture = on_credit(Fixture::new(), Seller { rates, ..declaring_in_euros() });
+    charge_dollars(&fixture, "alpha", 10_000);
+    fixture.set(change);
+    charge_dollars(&fixture, "alpha", 5000);
+    fixture.advance(20 * DAY);
+    let invoice = close(&fixture, "2026-01", &ExchangeRates::from([(dollar(), 900_000)])).remove(0);
+
+    let clerk = operator().with_reason("write-off");
+    let credit = |registrar: &str, units: i64| {
+        Command::ManualEntry(ManualEntry {
+            registrar: registrar.into(),
+            money: Money { units, currency: dollar() },
+            corrects: None,
+            invoice: Some(invoice.number),
+        })
+    };
+    fixture.operate(set_account("beta", dollar(), None));
+    assert_eq!(fixture.refused(&clerk, credit("beta", 100)).reason(), "not_found");
+    assert_eq!(fixture.refused(&clerk, credit("alpha", 15_001)).reason(), "more_than_paid");
+    fixture.done(&clerk, credit("alpha", 15_000));
+    fixture.advance(30 * DAY);
+    close(&fixture, "2026-02", &ExchangeRates::from([(dollar(), 500_000)]));
+    reconciled(&fixture, "2026-02");
+
+    let taxes = |of: &str| Vec::from_iter(rows(&fixture, of).iter().map(|it| it.tax_in_tax_currency));
+    assert_eq!(taxes("2026-01"), [Some(euro("9.00")); 2]);
+    assert_eq!(taxes("2026-02"), [Some(euro("-9.00")); 2]);
+    assert_eq!(fixture.refused(&clerk, credit("alpha", 1)).reason(), "more_than_paid");
 }
 
 #[test]

@@ -110,7 +110,7 @@ fn towards_reminder(view: &View) -> Vec<Command> {
             limit: None,
             warn: None,
         }),
-        Command::ManualEntry(ManualEntry { registrar: "alpha".into(), money, corrects: None }),
+        Command::ManualEntry(ManualEntry { registrar: "alpha".into(), money, corrects: None, invoice: None }),
         record_payment("alpha", euro("1.00"), "by hand"),
     ]
 }

@@ -128,8 +128,14 @@ fn manual_entries(fixture: &Fixture) -> Vec<Case> {
     fixture.done(&ALPHA, create(domain("paid.example")));
     let name = DomainName::parse("paid.example").unwrap();
     let of = registry::domain::by_name(&fixture.view(), &name).unwrap().unwrap().graces[0].charge;
-    let book =
-        |money| Command::ManualEntry(ManualEntry { registrar: "alpha".into(), money, corrects: Some(of) });
+    let book = |money| {
+        Command::ManualEntry(ManualEntry {
+            registrar: "alpha".into(),
+            money,
+            corrects: Some(of),
+            invoice: None,
+        })
+    };
     fixture.operate(set_seller(crate::billing::scenarios::seller()));
     let because = operator().with_reason("case 311");
     fixture.done(&because, book(euro("2.00")));

@@ -384,6 +384,7 @@ impl Runner<'_> {
                     registrar: text("to"),
                     money: money(&text("amount")),
                     corrects: of,
+                    invoice: None,
                 })
             }
             "approve" => Command::ApprovalGrant(ApprovalGrant::new(
