@@ -304,7 +304,7 @@ async fn exported(history: &History, quarter: &str) -> Sums {
             let same_rate = format!(",{},EUR,-", row["tax_rate"]);
             let is_reissued =
                 output.out.lines().any(|other| other.contains(&note) && other.contains(&same_rate));
-            assert!(rate == days_rate || is_reissued, "{line}");
+            assert!(rate == days_rate || is_reissued || row["category"] == "AE", "{line}");
         }
     }
     sums

@@ -283,6 +283,7 @@ features! {
     EndedMonthsKeepTheirTax = 10,
         "What pays a month that had ended on the day of the payment is no advance, and no invoice deducts an advance of a \
          later month.";
+    ReverseChargeAdvances = 10, "A payment in advance from another member state gets an advance invoice with reverse charge.";
 }
 
 impl Feature {

@@ -39,7 +39,7 @@ const LEGACY_CREDITED_MAX: usize = 100;
 pub struct AdvancePayment {
     /// Without tax.
     pub left: i64,
-    /// In hundredths of a percent.
+    /// In hundredths of a percent. It is 0 only with reverse charge.
     pub rate: u16,
     /// The month of its tax date. `None`: it may have paid for an earlier month, whose invoice must then deduct it.
     #[serde(with = "storage::Since::<10>")]
@@ -47,8 +47,13 @@ pub struct AdvancePayment {
 }
 
 impl AdvancePayment {
-    fn can_pay_for(self, month: Month) -> bool {
-        self.month.is_none_or(|own| own <= month)
+    pub(super) fn treatment(self) -> TaxTreatment {
+        if self.rate == 0 { TaxTreatment::ReverseCharge } else { TaxTreatment::Standard }
+    }
+
+    /// Whether the invoice of `month` can deduct it, if that is taxed in this way.
+    fn can_pay_for(self, month: Month, treatment: TaxTreatment) -> bool {
+        self.treatment() == treatment && self.month.is_none_or(|own| own <= month)
     }
 }
 
@@ -100,20 +105,17 @@ impl AfterClosing {
             return Ok(AfterClosing { balance, advances });
         }
 
-        let seller = ctx.get(&SELLER, &0)?;
-        let is_taxed = deducts_advances(ctx, registrar)?;
+        let treatment = current_treatment(ctx, registrar)?.unwrap_or(TaxTreatment::Outside);
+        let seller = ctx.get(&SELLER, &0)?.filter(|_| treatment == TaxTreatment::Standard);
         for &(month, sum, _) in account.open.iter().filter(|(month, ..)| *month < first_open) {
             balance += sum;
-            if !is_taxed {
-                continue;
-            }
 
             // The account has one sum for a month. If the rate changed in it, what is kept back too much is taxed
             // when it is spent.
             let rate = seller.as_ref().and_then(|seller| seller.highest_rate(month)).unwrap_or_default();
             balance -= tax_on(-sum, rate);
             let mut unpaid = (-sum).max(0);
-            for advance in advances.iter_mut().filter(|advance| advance.can_pay_for(month)) {
+            for advance in advances.iter_mut().filter(|advance| advance.can_pay_for(month, treatment)) {
                 let part = advance.left.min(unpaid);
                 advance.left -= part;
                 unpaid -= part;
@@ -177,7 +179,11 @@ pub(crate) fn invoice_payment(
         return Ok(());
     };
     let Some(buyer) = registrar::by_id(ctx, registrar)? else { return Ok(()) };
-    if tax(&seller, &buyer) != Some(TaxTreatment::Standard)
+    // A payment on account needs an invoice, whoever owes its tax (VAT directive, article 220(1), point 5).
+    let treatment = tax(&seller, &buyer);
+    let is_reverse_charge =
+        treatment == Some(TaxTreatment::ReverseCharge) && Feature::ReverseChargeAdvances.is_on(ctx)?;
+    if (treatment != Some(TaxTreatment::Standard) && !is_reverse_charge)
         || seller.currency.is_some_and(|tax_currency| tax_currency != paid.currency)
     {
         return Ok(());
@@ -185,7 +191,7 @@ pub(crate) fn invoice_payment(
 
     // The tax is due on receipt (VAT directive, article 65).
     let received = booked.unwrap_or(ctx.at);
-    let rate = seller.rate(received).unwrap_or_default();
+    let rate = if is_reverse_charge { 0 } else { seller.rate(received).unwrap_or_default() };
     let Some(mut invoice) = new_invoice(ctx.at, seller, registrar, buyer, paid.currency) else {
         return Ok(());
     };
@@ -210,7 +216,7 @@ pub(crate) fn invoice_payment(
     }
 
     let net = without_tax(taxable_part(ctx, accounts, &invoice, paid.units)?, rate);
-    if net > 0 && rate > 0 {
+    if net > 0 && (rate > 0 || is_reverse_charge) {
         issue_advance(ctx, accounts, &mut invoice, net, rate)?;
     }
 
@@ -275,12 +281,13 @@ pub(crate) fn invoice_undone_repayment(
 
     let month = Month::of(booked.unwrap_or(ctx.at));
     let mut gross = paid.units;
-    if deducts_advances(ctx, registrar)? {
+    let notes = credit_notes_of(ctx, undone)?;
+    let treatment = current_treatment(ctx, registrar)?;
+    if treatment == Some(TaxTreatment::Standard) || notes.iter().any(|note| Some(note.tax) == treatment) {
         // What pays an invoice that was issued meanwhile was taxed there.
         gross = gross.min(AfterClosing::balance_of(ctx, accounts, registrar, paid.currency, month)?);
     }
 
-    let notes = credit_notes_of(ctx, undone)?;
     let debt = -undone.entry.balance - notes.iter().map(Invoice::tax_amount).sum::<i64>();
     // The last note is of the oldest advance.
     for note in notes.into_iter().rev() {
@@ -296,11 +303,10 @@ pub(crate) fn invoice_undone_repayment(
     Ok(())
 }
 
-/// Whether the registrar's monthly invoices have tax today.
-fn deducts_advances(db: &impl Read, registrar: RegistrarId) -> Result<bool, StorageError> {
-    let Some(seller) = db.get(&SELLER, &0)? else { return Ok(false) };
-    let buyer = registrar::by_id(db, registrar)?;
-    Ok(buyer.is_some_and(|buyer| tax(&seller, &buyer) == Some(TaxTreatment::Standard)))
+/// How the registrar's monthly invoices are taxed today.
+fn current_treatment(db: &impl Read, registrar: RegistrarId) -> Result<Option<TaxTreatment>, StorageError> {
+    let Some(seller) = db.get(&SELLER, &0)? else { return Ok(None) };
+    Ok(registrar::by_id(db, registrar)?.and_then(|buyer| tax(&seller, &buyer)))
 }
 
 /// The tax of a negative payment's credit notes is posted right after it, with their numbers as references.
@@ -460,11 +466,12 @@ pub(super) fn deductible(
     registrar: RegistrarId,
     currency: Currency,
     month: Month,
+    treatment: TaxTreatment,
     mut net: i64,
 ) -> Result<BTreeMap<InvoiceNumber, i64>, StorageError> {
     let mut all = BTreeMap::new();
     for (key, advance) in list_open(db, registrar, currency)? {
-        if !advance.can_pay_for(month) {
+        if !advance.can_pay_for(month, treatment) {
             continue;
         }
         let part = advance.left.min(net);

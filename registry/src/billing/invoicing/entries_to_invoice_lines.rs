@@ -50,10 +50,11 @@ fn add_up(
     rates: &ExchangeRates,
 ) -> Result<Result<MonthClose, MissingInvoiceData>, StorageError> {
     let (registrar, currency, month) = key;
-    let is_taxed = match tax_or_missing(db, seller, key, rates)? {
-        Ok(tax) => tax == TaxTreatment::Standard,
+    let treatment = match tax_or_missing(db, seller, key, rates)? {
+        Ok(treatment) => treatment,
         Err(missing) => return Ok(Err(missing)),
     };
+    let is_taxed = treatment == TaxTreatment::Standard;
 
     let mut items = InvoiceItems::new();
     let mut credits = BTreeMap::<InvoiceNumber, InvoiceItems>::new();
@@ -107,8 +108,7 @@ fn add_up(
         ));
     }
 
-    let advances =
-        if is_taxed { deductible(db, registrar, currency, month, net(&items))? } else { BTreeMap::new() };
+    let advances = deductible(db, registrar, currency, month, treatment, net(&items))?;
     let rate = rates.get(&currency).copied();
     Ok(Ok(MonthClose { registrar, currency, month, items, credits, advances, rate }))
 }

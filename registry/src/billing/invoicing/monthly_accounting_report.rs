@@ -229,8 +229,8 @@ fn stranded_advances(view: &View, month: Month) -> Result<Vec<String>, StorageEr
     for item in view.range(&ADVANCE, ..) {
         let (key @ (id, currency, ..), advance) = item?;
         let Some(buyer) = registrar::by_id(view, id)? else { continue };
-        let cause = if tax(&seller, &buyer).is_some_and(|treatment| treatment != TaxTreatment::Standard) {
-            "the registrar's invoices have no tax"
+        let cause = if tax(&seller, &buyer).is_some_and(|treatment| treatment != advance.treatment()) {
+            "the registrar is now taxed differently"
         } else if account(view, id, currency)?.is_some_and(|it| it.is_closed && it.open.is_empty()) {
             "the account is closed"
         } else {
@@ -241,9 +241,14 @@ fn stranded_advances(view: &View, month: Month) -> Result<Vec<String>, StorageEr
         if invoice(view, number)?.is_some_and(|found| found.month <= month) {
             let net = Money { units: advance.left, currency };
             let paid_tax = Money { units: tax_on(advance.left, advance.rate), currency };
+            let effect = if advance.treatment() == TaxTreatment::ReverseCharge {
+                "it stays in the EU sales list".to_owned()
+            } else {
+                format!("its tax of {paid_tax} stays paid")
+            };
             warnings.push(format!(
                 "{}: no invoice can deduct the {net} that are left of the advance invoice {number}, because {cause}; \
-                 its tax of {paid_tax} stays paid until a negative payment credits it",
+                 {effect} until a negative payment credits it",
                 buyer.handle
             ));
         }

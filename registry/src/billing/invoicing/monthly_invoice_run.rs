@@ -403,7 +403,8 @@ pub(super) fn issue(
     let is_credit = invoice.number.is_credit;
 
     let tax = invoice.tax_amount();
-    if tax != 0 {
+    // A reversal finds a payment's documents by these entries, so one with reverse charge gets an entry of 0.
+    if tax != 0 || (invoice.is_advance() && invoice.tax == TaxTreatment::ReverseCharge) {
         let units = if is_credit { tax } else { -tax };
         let money = Money { units, currency: invoice.currency };
         let reference = invoice.number.to_string().into();

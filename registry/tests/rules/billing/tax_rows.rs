@@ -3,6 +3,7 @@
 use crate::{
     billing::{
         month_end_invoices::{adjust, close, end_month, euro, month, on_credit, pay, reconciled},
+        reversals::reverse,
         scenarios::seller,
     },
     fixture::*,
@@ -159,4 +160,41 @@ fn the_sales_list_gets_an_exchange_rate_at_every_level() {
         assert_eq!(sales(), [Some(euro("92.17"))]);
         assert_eq!(issued[0].states_rate, level == 9);
     }
+}
+
+/// Alpha is in Germany, and the Dutch seller taxes payments.
+fn with_reverse_charge(level: u8) -> Fixture {
+    let fixture = on_credit(Fixture::at_level(level), Seller { vat_at: VatAt::Payment, ..seller() });
+    move_to_germany(&fixture, "alpha");
+    fixture
+}
+
+fn eu_sales(fixture: &Fixture, of: &str) -> i64 {
+    reconciled(fixture, of).intra_eu_sales.iter().map(|sale| sale.net.units).sum()
+}
+
+#[test]
+fn an_advance_with_reverse_charge_counts_once_in_the_month_of_its_payment() {
+    for (level, expected) in [(9, [0, 120_000]), (10, [100_000, 20_000])] {
+        let fixture = with_reverse_charge(level);
+        pay(&fixture, "1000.00");
+        end_month(&fixture);
+        adjust(&fixture, "-1200.00", None).unwrap();
+        assert_eq!(end_month(&fixture)[0].payable, 20_000);
+        assert_eq!(["2026-01", "2026-02"].map(|of| eu_sales(&fixture, of)), expected);
+    }
+}
+
+#[test]
+fn a_reversal_credits_its_own_advance_with_reverse_charge() {
+    let fixture = with_reverse_charge(10);
+    pay(&fixture, "1000.00");
+    let view = fixture.view();
+    let entries = billing::entries(&view, ALPHA.registrar().unwrap(), euro("1.00").currency, None);
+    let first = entries.last().unwrap().unwrap().key;
+    end_month(&fixture);
+    pay(&fixture, "3000.00");
+
+    fixture.done(&operator().with_reason("mistake"), reverse("alpha", first));
+    assert_eq!(["2026-01", "2026-02"].map(|of| eu_sales(&fixture, of)), [0, 300_000]);
 }
