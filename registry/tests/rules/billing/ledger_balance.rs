@@ -105,16 +105,9 @@ fn next(fixture: &Fixture, rng: &mut Rng, nth: usize) -> (Actor, Command) {
         18 | 19 => (operator(), record_payment(&handle, euro(10_000), &format!("bank-{nth}"))),
         20 => {
             let grace = known.and_then(|domain| domain.graces.first().cloned());
-            let of = grace.map(|grace| grace.charge);
-            (
-                operator().with_reason("case 7"),
-                Command::ManualEntry(ManualEntry {
-                    registrar: handle,
-                    money: euro(100),
-                    corrects: of,
-                    invoice: None,
-                }),
-            )
+            let corrects = grace.map(|grace| grace.charge);
+            let entry = ManualEntry { registrar: handle, money: euro(100), corrects, invoice: None };
+            (operator().with_reason("case 7"), Command::ManualEntry(entry))
         }
         21 => (operator(), set_policy(fixture, "example", prices(rng))),
         22 => {
