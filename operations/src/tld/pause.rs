@@ -21,7 +21,7 @@ pub struct PauseTld {
     /// Leave the TLDs inside this one running, such as co.example
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[arg(long)]
-    pub without_inner_tlds: bool,
+    pub outer_only: bool,
     /// Kept in the journal, and sent to all registrars
     #[arg(long)]
     pub reason: String,
@@ -31,7 +31,7 @@ impl Mutation for PauseTld {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
         // The rule refuses an invalid name.
         let mut inner = BTreeSet::new();
-        if !self.without_inner_tlds
+        if !self.outer_only
             && let Ok(outer) = DomainName::parse(&self.name)
         {
             let view = context.view().await?;

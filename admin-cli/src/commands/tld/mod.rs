@@ -196,7 +196,7 @@ impl TldCommand {
                 &format!("TLD {} is deleted", both_forms(&request.name)),
             ),
             TldCommand::Pause(request) => {
-                let inner = if request.without_inner_tlds { "" } else { ", with any TLDs inside it" };
+                let inner = if request.outer_only { "" } else { ", with any TLDs inside it" };
                 let what =
                     format!("TLD {} is paused until {}{inner}", both_forms(&request.name), request.until);
                 CommandOutput::receipt(&client.call(&request).await?, &what)

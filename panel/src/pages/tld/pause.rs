@@ -46,6 +46,6 @@ pub async fn submit(ctx: RequestContext) -> PageResult {
     let title = ctx.t_args("will-tld-pause", &[("name", domain::unicode(&name).into())]);
     let dialog =
         Dialog::new(title, ctx.t("tld-pause"), path(&name)).back(format!("{}?form=pause", path(&name)));
-    let request = PauseTld { name: name.to_string(), until, without_inner_tlds: !with_inner_tlds, reason };
+    let request = PauseTld { name: name.to_string(), until, outer_only: !with_inner_tlds, reason };
     preview::propose(&ctx, request, dialog, None).await
 }

@@ -23,7 +23,7 @@ fn pause(node: &Node, name: &str, with_inner: bool) -> PauseTld {
     PauseTld {
         name: name.into(),
         until: DateTime(node.now().plus_days(5)),
-        without_inner_tlds: !with_inner,
+        outer_only: !with_inner,
         reason: "flood".into(),
     }
 }
