@@ -24,7 +24,7 @@ pub struct UpgradeArgs {
     /// Don't let the level rise by itself
     #[arg(long, conflicts_with_all = ["yes", "resume"])]
     hold: bool,
-    /// End the hold. If the seven days are over, the level rises at once
+    /// End the hold. If the seven days are over, the backup and the raise begin at once
     #[arg(long, conflicts_with = "yes")]
     resume: bool,
     /// Keep the unsafe former default of this setting, such as authinfo_reset:example
@@ -121,12 +121,20 @@ fn render(status: &ClusterStatus, plan: &UpgradePlan) -> String {
 /// What the raise changes, and when it happens by itself.
 fn render_outlook(upgrade: &UpgradeStatus) -> String {
     let mut text = render_defaults(&upgrade.defaults);
-    if upgrade.defaults.iter().any(|default| !default.is_kept) {
+    if upgrade.defaults.is_empty() {
+        text += "\nThe raise changes no setting.\n";
+    } else if upgrade.defaults.iter().any(|default| !default.is_kept) {
         text += "\nTo keep a value: namingo-admin cluster upgrade --keep SETTING\n";
     }
     // The verdict names the nodes that the level waits for.
     if upgrade.is_held || upgrade.outdated.is_empty() && upgrade.silent.is_empty() {
         text += &format!("\n{}\n", upgrade.summary());
+    }
+    if upgrade.is_held {
+        text += "To let it finish: namingo-admin cluster upgrade --resume\n";
+    }
+    if upgrade.is_held || upgrade.defaults.iter().any(|default| default.is_kept) {
+        text += "Going back to 0.9.0 can end a hold and what you keep. Check both when you upgrade again.\n";
     }
     text
 }
