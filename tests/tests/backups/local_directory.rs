@@ -66,6 +66,12 @@ fn backups_of_0_2_0_are_restored_continued_and_pruned_without_a_gap() {
     // as 0.2.0 restored it
     assert_eq!(shell.restore("old", "")["digest"], "3e7e0720c7b85e97696025cfcef4d560");
 
+    let backups = || {
+        let list = shell.try_run("namingo-admin backup list --json").unwrap_or_else(|_| "[]".into());
+        let list: Vec<Value> = serde_json::from_str(&list).unwrap();
+        list.iter().map(|backup| backup["time"].as_str().unwrap()[..10].to_owned()).collect::<Vec<_>>()
+    };
+    registry.wait_until("the raise to level 9 has begun a history", || backups().len() == 2);
     // Otherwise the next raise would make another backup.
     admin(&registry, "cluster upgrade --hold");
     admin(&registry, "clock advance 1h");
@@ -81,13 +87,7 @@ fn backups_of_0_2_0_are_restored_continued_and_pruned_without_a_gap() {
         "no old file is changed"
     );
 
-    let backups = || {
-        let list = shell.try_run("namingo-admin backup list --json").unwrap_or_else(|_| "[]".into());
-        let list: Vec<Value> = serde_json::from_str(&list).unwrap();
-        list.iter().map(|backup| backup["time"].as_str().unwrap()[..10].to_owned()).collect::<Vec<_>>()
-    };
     for (days, expected) in [
-        // the raise to level 9 has begun a history, with a second backup
         ("20d", vec!["2027-01-10", "2027-01-10", "2027-01-30"]),
         // the window of 30 days begins on 20 January
         ("20d", vec!["2027-01-10", "2027-01-30", "2027-02-19"]),

@@ -86,7 +86,7 @@ fn verify_fails_while_the_archive_lacks_the_last_writes() {
     registry.configure("log_every_s = 1\n", "log_every_s = 3600\n");
     registry.restart(1, 0);
     admin(&registry, "backup create");
-    admin(&registry, "tld create unarchived --minimum-data");
+    admin(&registry, "tld create late --minimum-data");
     admin(&registry, "clock advance 2h");
     admin(&registry, "tld create later --minimum-data");
 

@@ -42,7 +42,7 @@ fn bootstrap(dir: &Path, line: &str, new: &Path) -> Value {
 
 /// The level in the state of a new cluster that has not run yet.
 fn stored_level(new: &Path, answer: &Value) -> u8 {
-    let disk = storage::DirDisk::open(&new.join(format!("node-{}/main", answer["first_node"]))).unwrap();
+    let disk = storage::DirDisk::open(new.join(format!("node-{}/main", answer["first_node"]))).unwrap();
     let store = storage::Store::open(Arc::new(disk), registry::engine::tables::ALL, Default::default());
     registry::engine::feature_level::current(&store.unwrap().view()).unwrap()
 }
