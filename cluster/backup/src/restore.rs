@@ -124,7 +124,9 @@ async fn examine(
                         .incomplete
                         .get_or_insert_with(|| format!("the archived log ends before entry {end}"));
                 }
-                if let Some(reason) = found.incomplete.as_ref().filter(|_| !options.skips_repetition) {
+                if let Some(reason) = &found.incomplete
+                    && !options.skips_repetition
+                {
                     return Err(unknown_loss(reason));
                 }
                 if found.incomplete.is_some() {

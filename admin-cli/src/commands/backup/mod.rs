@@ -391,10 +391,11 @@ async fn verify(
         None => None,
     };
     // The archive's age is only a guess, for want of a node's answer.
-    let stale = found
-        .until
-        .filter(|_| missing.is_none())
-        .and_then(|until| source.stale_archive(target, until, started));
+    let stale = if missing.is_none() {
+        found.until.and_then(|until| source.stale_archive(target, until, started))
+    } else {
+        None
+    };
     let checked = VerifyReport {
         sound: found.intact.iter().map(to_view).collect(),
         until: found.until.map(DateTime),

@@ -106,7 +106,7 @@ impl AfterClosing {
         }
 
         let treatment = current_treatment(ctx, registrar)?.unwrap_or(TaxTreatment::Outside);
-        let seller = ctx.get(&SELLER, &0)?.filter(|_| treatment == TaxTreatment::Standard);
+        let seller = if treatment == TaxTreatment::Standard { ctx.get(&SELLER, &0)? } else { None };
         for &(month, sum, _) in account.open.iter().filter(|(month, ..)| *month < first_open) {
             balance += sum;
 
