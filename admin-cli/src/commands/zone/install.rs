@@ -1,8 +1,9 @@
 //! `zone config --install`: puts the files of this machine's name servers where Debian's packages read them.
 
+use super::keymgr;
 use crate::{input, output::result::CliError};
 use durable::PRIVATE_MODE;
-use operations::{NameServerSoftware, ServerConfigFile, ServerFileChange};
+use operations::{NameServerSoftware, ServerConfigFile, ServerFileChange, TrustedKey};
 use std::{
     fs::{File, Permissions},
     io,
@@ -13,6 +14,7 @@ use std::{
 
 /// How many copies are kept besides `FILE.old`.
 const OLDER_COPIES: u32 = 9;
+const BIND_KEYS: &str = "/var/lib/bind";
 
 /// A name server, as Debian installs it.
 pub struct Package {
@@ -140,8 +142,9 @@ fn refused(reason: &str) -> CliError {
 /// Installs the files whose first addresses this machine has. An extra address may be anycast, and so identifies none.
 ///
 /// # Errors
-/// There is no such file, two have the same place, a program or an included file is missing, or a file can't be written.
-pub fn install_own(files: &[ServerConfigFile]) -> Result<Vec<Installation<'_>>, CliError> {
+/// There is no such file, two have the same place, a program, an included file or a zone's key is missing, or a file
+/// can't be written.
+pub async fn install_own(files: &[ServerConfigFile]) -> Result<Vec<Installation<'_>>, CliError> {
     let is_own = |file: &&ServerConfigFile| {
         file.address.parse().is_ok_and(|at: SocketAddr| UdpSocket::bind((at.ip(), 0)).is_ok())
     };
@@ -161,6 +164,7 @@ pub fn install_own(files: &[ServerConfigFile]) -> Result<Vec<Installation<'_>>, 
         }
         let group =
             group_id(&groups, group).ok_or_else(|| refused(&format!("{service} is not on this machine")))?;
+        ensure_signer_has_keys(file).await?;
         planned.push((path, Installation::prepare(file, Path::new(path))?, group));
     }
 
@@ -171,6 +175,29 @@ pub fn install_own(files: &[ServerConfigFile]) -> Result<Vec<Installation<'_>>, 
         installed.push(installation);
     }
     Ok(installed)
+}
+
+/// A signer would make new keys at its start, and resolvers would reject the zone.
+async fn ensure_signer_has_keys(file: &ServerConfigFile) -> Result<(), CliError> {
+    for keys in file.trusted_keys.chunk_by(|one, other| one.zone == other.zone) {
+        let zone = &keys[0].zone;
+        let has_key = if file.software == NameServerSoftware::Bind {
+            let name = |key: &TrustedKey| keymgr::private_key_file(zone, key.algorithm, key.tag);
+            keys.iter().any(|key| Path::new(BIND_KEYS).join(name(key)).exists())
+        } else {
+            let tags = keymgr::key_tags(Path::new(keymgr::KNOT_DIR), zone).await;
+            let tags = tags.map_err(|error| refused(&format!("Knot's keys can't be listed: {error}")))?;
+            keys.iter().any(|key| tags.contains(&key.tag))
+        };
+        if !has_key {
+            return Err(refused(&format!(
+                "resolvers trust the key {} of {zone}, which this machine lacks, so a signer here would break the zone. \
+                 Put the keys back first, or see \"If the keys are lost\" in docs/how-to/dnssec.md",
+                keys[0].tag
+            )));
+        }
+    }
+    Ok(())
 }
 
 fn group_id(groups: &str, name: &str) -> Option<u32> {

@@ -4,6 +4,7 @@
 
 mod delegations;
 mod install;
+pub(crate) mod keymgr;
 pub(crate) mod servers;
 mod signing;
 

@@ -16,6 +16,7 @@ use registry::{
 };
 use serde::Serialize;
 use std::{
+    collections::BTreeSet,
     fmt::Write as _,
     io,
     path::{Path, PathBuf},
@@ -84,7 +85,7 @@ impl ConfigArgs {
         }
 
         let configs = client.call(&self.request).await?;
-        let installed = if self.install { install::install_own(&configs.files)? } else { Vec::new() };
+        let installed = if self.install { install::install_own(&configs.files).await? } else { Vec::new() };
 
         let mut files = Vec::new();
         let mut rows = Vec::new();
@@ -144,6 +145,14 @@ impl ConfigArgs {
 
         let mut warnings = configs.warnings.clone();
         warnings.extend(installed.iter().flat_map(install::Installation::warnings));
+        // An installation has checked the keys itself.
+        let unchecked = configs.files.iter().filter(|file| installed.iter().all(|it| it.file != *file));
+        let zones = BTreeSet::from_iter(unchecked.flat_map(|file| &file.trusted_keys).map(|key| &key.zone));
+        warnings.extend(zones.iter().map(|zone| {
+            format!(
+                "resolvers validate {zone}: a signer that starts without the present keys breaks the zone"
+            )
+        }));
         for warning in &warnings {
             let _ = writeln!(text, "warning: {}", config::command_hint::complete(warning));
         }

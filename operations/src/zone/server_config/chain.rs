@@ -66,6 +66,7 @@ pub(super) struct Zone {
     pub parents: Vec<SocketAddr>,
     pub max_ttl_s: u32,
     pub name_servers: NameServers,
+    pub trusted_keys: Vec<super::TrustedKey>,
 }
 
 pub(super) struct Chain {

@@ -23,6 +23,7 @@ use clap::{Args, ValueEnum};
 use registry::{
     Command, DomainName,
     audit::record_list_export::ListExport,
+    types::dnssec::Ds,
     zone::{self, DnsProvider, SigningStage, SigningStatus},
 };
 use schemars::JsonSchema;
@@ -120,6 +121,17 @@ pub struct ServerConfigFile {
     /// Whether the server finds new zones by itself.
     #[serde(default)]
     pub follows_catalog: bool,
+    /// For a signer: the keys that resolvers trust. If it starts without one of each zone, they reject that zone.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub trusted_keys: Vec<TrustedKey>,
+}
+
+/// A key that a DS record in the parent names.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct TrustedKey {
+    pub zone: String,
+    pub tag: u16,
+    pub algorithm: u8,
 }
 
 fn invalid(message: impl Into<String>) -> ApiError {
@@ -347,9 +359,6 @@ impl GenerateServerConfig {
             }
 
             let status = statuses.iter().find(|status| status.zone == name);
-            if status.is_some_and(|status| status.parent_ds.as_ref().is_some_and(|ds| !ds.is_empty())) {
-                warnings.push(format!("the parent has DS records for {name}: a signer that starts without the present keys breaks the zone"));
-            }
 
             // If several `--algorithm` options match the zone, the last one wins.
             let wanted =
@@ -370,7 +379,8 @@ impl GenerateServerConfig {
 
             let parents = status.map(|status| status.parent_servers.clone()).unwrap_or_default();
             let name_servers = published_addresses::read(view, &name, &published)?;
-            zones.push(Zone { name, algorithm, parents, max_ttl_s, name_servers });
+            let trusted_keys = status.map(trusted_keys).unwrap_or_default();
+            zones.push(Zone { name, algorithm, parents, max_ttl_s, name_servers, trusted_keys });
         }
 
         let is_unknown = |name: &&DomainName| !zones.iter().any(|zone| zone.name == **name);
@@ -414,6 +424,11 @@ impl GenerateServerConfig {
             NameServerSoftware::Nsd => nsd::NsdConfig(server).to_string(),
         };
         let address = server.at.to_string();
+        let trusted_keys = if server.role == ServerRole::Signer {
+            server.zones.iter().flat_map(|served| served.zone.trusted_keys.clone()).collect()
+        } else {
+            Vec::new()
+        };
         ServerConfigFile {
             name: server.name(),
             role: server.role.into(),
@@ -422,6 +437,7 @@ impl GenerateServerConfig {
             software,
             text: Secret::new(text),
             follows_catalog: server.follows_catalog(),
+            trusted_keys,
         }
     }
 }
@@ -439,6 +455,14 @@ fn present_algorithm(
     known.ok_or_else(|| {
         invalid(format!("{name} is in an algorithm rollover or has a rare algorithm; name the one it should have with --algorithm {name}=NAME"))
     })
+}
+
+/// If the parent can't be asked, it is taken to have the KSKs that the zone's servers show.
+fn trusted_keys(status: &SigningStatus) -> Vec<TrustedKey> {
+    let published = || status.keys.iter().filter(|key| key.is_ksk).map(|key| key.ds.clone()).collect();
+    let records = status.parent_ds.clone().unwrap_or_else(published);
+    let key = |ds: Ds| TrustedKey { zone: status.zone.to_string(), tag: ds.key_tag, algorithm: ds.algorithm };
+    records.into_iter().map(key).collect()
 }
 
 fn party(context: &Context, name: &str, provider: &DnsProvider) -> Result<Party, ApiError> {

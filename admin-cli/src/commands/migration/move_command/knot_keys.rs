@@ -2,6 +2,7 @@
 
 use super::zone_file::{Apex, ZoneContent};
 use crate::{
+    commands::zone::keymgr::{self, KeymgrError},
     input,
     output::result::{CliError, CommandOutput},
 };
@@ -11,13 +12,10 @@ use registry::{DomainName, types::dnssec::DnsKey};
 use serde::Serialize;
 use std::{
     fs, io,
-    os::unix::fs::{MetadataExt, PermissionsExt, chown},
+    os::unix::fs::{PermissionsExt, chown},
     path::PathBuf,
-    time::Duration,
 };
-use tokio::{process::Command, time::timeout};
 
-const KEYMGR_TIMEOUT: Duration = Duration::from_secs(30);
 /// The fields of a private key file that make up the key. The others are the old signer's schedule, by which Knot
 /// would replace or remove the key while the old servers still answer.
 const KEY_FIELDS: [&str; 11] = [
@@ -40,7 +38,7 @@ pub struct KeyArgs {
     #[arg(long, value_name = "DIR")]
     old_keys: Option<PathBuf>,
     /// Knot's storage directory on this machine
-    #[arg(long, value_name = "DIR", default_value = "/var/lib/knot")]
+    #[arg(long, value_name = "DIR", default_value = keymgr::KNOT_DIR)]
     knot_dir: PathBuf,
 }
 
@@ -88,9 +86,8 @@ impl KeyArgs {
     }
 
     async fn find<'z>(&self, zone: &'z DomainName, apex: &'z Apex) -> Result<Vec<OldKey<'z>>, CliError> {
-        let listed = self.keymgr(zone.as_str(), &["list"]).await?;
-        let present: Vec<u16> =
-            listed.split_whitespace().filter_map(|word| word.strip_prefix("tag=")?.parse().ok()).collect();
+        let present =
+            keymgr::key_tags(&self.knot_dir, zone.as_str()).await.map_err(|error| self.explain(error))?;
 
         let mut keys = Vec::new();
         for public in &apex.keys {
@@ -122,7 +119,7 @@ impl KeyArgs {
     }
 
     fn read_private(&self, zone: &DomainName, key: &DnsKey) -> Result<String, CliError> {
-        let name = format!("K{zone}.+{:03}+{:05}.private", key.algorithm, key.tag());
+        let name = keymgr::private_key_file(zone.as_str(), key.algorithm, key.tag());
         let Some(path) = self.old_keys.as_ref().map(|folder| folder.join(&name)).filter(|path| path.exists())
         else {
             return Err(CliError::Failed(format!(
@@ -149,40 +146,20 @@ impl KeyArgs {
         durable::write(folder.path().join("K.key"), public)?;
         durable::write(folder.path().join("K.private"), private)?;
         for name in ["K.key", "K.private", ""] {
-            chown(folder.path().join(name), Some(Self::knot_user(&owner)), None)?;
+            chown(folder.path().join(name), Some(keymgr::knot_user(&owner)), None)?;
         }
         Ok(folder)
     }
 
-    /// Debian's directory belongs to root and Knot's group, so Knot's user is the one with that group.
-    fn knot_user(directory: &fs::Metadata) -> u32 {
-        let users = input::read_text("/etc/passwd".as_ref(), input::FILE_MAX).unwrap_or_default();
-        let of_group = users.lines().find_map(|line| {
-            let mut ids = line.split(':').skip(2).map(|id| id.parse::<u32>().ok());
-            let user = ids.next()??;
-            (ids.next()?? == directory.gid()).then_some(user)
-        });
-        of_group.filter(|_| directory.uid() == 0).unwrap_or(directory.uid())
+    async fn keymgr(&self, zone: &str, arguments: &[&str]) -> Result<String, CliError> {
+        keymgr::run(&self.knot_dir, zone, arguments).await.map_err(|error| self.explain(error))
     }
 
-    /// Runs as Knot's user, because Knot could not read the files of another.
-    async fn keymgr(&self, zone: &str, arguments: &[&str]) -> Result<String, CliError> {
-        let owner = fs::metadata(&self.knot_dir).map_err(|error| self.failed(&error))?;
-        let mut command = Command::new("keymgr");
-        command.arg("-D").arg(self.knot_dir.join("keys")).args(["-e", zone]).args(arguments);
-        command.uid(Self::knot_user(&owner)).gid(owner.gid()).kill_on_drop(true);
-
-        let ran = timeout(KEYMGR_TIMEOUT, command.output()).await.unwrap_or_else(|late| Err(late.into()));
-        let ran = ran.map_err(|error| self.failed(&error))?;
-        let text = crate::output::text_of_child(&ran);
-        if !ran.status.success() {
-            return Err(CliError::Failed(format!(
-                "keymgr {zone} {} failed: {}",
-                arguments.join(" "),
-                text.trim()
-            )));
+    fn explain(&self, error: KeymgrError) -> CliError {
+        match error {
+            KeymgrError::Start(error) => self.failed(&error),
+            KeymgrError::Failed { .. } => CliError::Failed(error.to_string()),
         }
-        Ok(text)
     }
 
     fn failed(&self, error: &io::Error) -> CliError {
