@@ -13,7 +13,10 @@ use operations::{
 };
 use raft::{DigestReply, RaftStatus};
 use registry::zone::{Finding, ScanTarget, SigningStatus};
-use registry::{DomainName, SvTridGenerator, Unavailable, crypto::keys::KeyFingerprint};
+use registry::{
+    DomainName, SvTridGenerator, Unavailable,
+    crypto::{keys::KeyFingerprint, recovery_key::RecoveryKey},
+};
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use storage::View;
 
@@ -301,6 +304,10 @@ impl NodeControl for NodeController {
     ) -> Result<KeyFingerprint, ControlError> {
         let key_ring = self.key_ring.clone();
         Ok(tokio::task::spawn_blocking(move || key_ring.generate(epoch, proposed)).await??)
+    }
+
+    async fn back_up_keys(&self, recovery_key: Option<RecoveryKey>) -> Result<(), ControlError> {
+        Ok(self.backups.back_up_keys(recovery_key).await?)
     }
 
     async fn distribute_key(&self, epoch: u32) -> Result<Vec<u64>, ControlError> {

@@ -46,6 +46,7 @@ catalog! {
     Query "keys/list" => ListKeys -> KeysView, [ClusterRead];
     Workflow "keys/rotate" => RotateKey -> KeyRotated, [ClusterOperate];
     Mutation "keys/retire" => RetireKey -> Receipt, [ClusterOperate];
+    Mutation "keys/set-recovery-key" => SetRecoveryKey -> Receipt, [ClusterOperate];
 
     Workflow "tld/create" => CreateTld -> Receipt, [RulesDraft];
     Mutation "tld/delete" => DeleteTld -> Receipt, [RulesDraft];

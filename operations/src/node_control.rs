@@ -8,7 +8,9 @@ use async_trait::async_trait;
 use command_log::{CommandPage, CommandSearch};
 use registry::zone::{Finding, ScanTarget, SigningStatus};
 use registry::{
-    DomainName, RegistrarId, Timestamp, Unavailable, crypto::keys::KeyFingerprint, registrar::LoadCounts,
+    DomainName, RegistrarId, Timestamp, Unavailable,
+    crypto::{keys::KeyFingerprint, recovery_key::RecoveryKey},
+    registrar::LoadCounts,
 };
 use std::collections::BTreeMap;
 use storage::View;
@@ -179,6 +181,12 @@ pub trait NodeControl: Send + Sync {
     /// Copies the secret of an epoch from this node to every voter and standby. Returns the nodes that have it.
     async fn distribute_key(&self, _epoch: u32) -> Result<Vec<u64>, ControlError> {
         Err("this node stores no keys".into())
+    }
+
+    /// Makes sure that the backup location has this node's secrets, encrypted to the recovery key. Does nothing without
+    /// backups.
+    async fn back_up_keys(&self, _recovery_key: Option<RecoveryKey>) -> Result<(), ControlError> {
+        Ok(())
     }
 
     /// Starts a backup, unless one is already being made.

@@ -50,7 +50,8 @@ x-node: &node
 
 services:
   # Creates the cluster, and ends once all nodes have joined. Each token works once, and only its node sees it. The key of
-  # the certificate authority stays in this volume.
+  # the certificate authority stays in this volume. The recovery key goes to node 1, where `doctor` finds it until it is
+  # taken away.
   authority:
     <<: *container
     entrypoint: [sh, -ec]
@@ -61,11 +62,13 @@ services:
           namingo-admin cluster invite $$node --init --listen authority:7002 --token-dir /var/lib/namingo-token-$$node
           touch /var/lib/namingo/joined-$$node
         done
+        test ! -e /var/lib/namingo/recovery.keys || mv /var/lib/namingo/recovery.keys /var/lib/namingo-node-1
     environment:
       NAMINGO_CONFIG: /etc/namingo/cluster.toml
     volumes:
       - ./cluster.toml:/etc/namingo/cluster.toml:ro
       - authority:/var/lib/namingo
+      - node-1:/var/lib/namingo-node-1
       - token-1:/var/lib/namingo-token-1
       - token-2:/var/lib/namingo-token-2
       - token-3:/var/lib/namingo-token-3

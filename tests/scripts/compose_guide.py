@@ -79,7 +79,7 @@ class Guide:
         self.compose_dir = compose_dir
         self.home = Path("home").resolve()
         self.home.mkdir()
-        self.keys = self.home / "namingo.keys"
+        self.keys = self.home / "recovery.keys"
 
     def execute(self, command: str) -> subprocess.CompletedProcess[str]:
         functions = [f'enter-{name}() {{ {shlex.join(node.enter())} "$@"; }}' for name, node in self.nodes.items() if name in command]
@@ -112,19 +112,19 @@ class Guide:
         *start, status = commands("Start the cluster")
         assert start == ["cd packaging/compose", "docker compose up --build --detach", "docker compose ps"], start
         self.run(status)
-        self.export_keys()
+        self.take_recovery_key()
         self.register_a_name()
         self.transfer_the_zone()
         self.sign_in()
         self.change_a_setting(nodes_to_change)
         self.check_findings()
 
-    def export_keys(self) -> None:
-        [export] = commands("Export the keys")
-        self.run(export)
+    def take_recovery_key(self) -> None:
+        [move] = commands("Take the recovery key away")
+        self.run(move)
         assert self.keys.stat().st_mode & 0o777 == 0o600
         assert self.nodes["node-1"].run("find /tmp /var/lib/namingo -name '*.keys'") == ""
-        assert "cannot overwrite" in self.execute(export).stderr
+        assert "cannot overwrite" in self.execute(move).stderr
 
     def register_a_name(self) -> None:
         *steps, look_up = commands("Register a name")

@@ -359,10 +359,10 @@ def play(programs: Path) -> None:
     assert "example" in nodes[2].run("namingo-admin tld list")
     wait_for("the edge serves RDAP", lambda: nodes[3].get(7080, "/help"))
     nodes[0].run("namingo-admin keys export /tmp/from-secret.keys")
-    nodes[0].run("umask 077; cat > /tmp/namingo.keys", guide.keys.read_text())
-    nodes[0].run("cmp /tmp/namingo.keys /tmp/from-secret.keys")
+    assert nodes[0].run("tail -n 3 /tmp/from-secret.keys") in guide.keys.read_text()
+    nodes[0].run("umask 077; cat > /tmp/recovery.keys", guide.keys.read_text())
     wait_for("a backup is made", lambda: nodes[0].execute("namingo-admin backup create").returncode == 0)
-    nodes[0].run("namingo-admin backup verify --keys /tmp/namingo.keys")
+    nodes[0].run("namingo-admin backup verify --keys /tmp/recovery.keys")
 
 
 def main() -> None:

@@ -17,7 +17,7 @@ class NewTld(Player):
     def server(self) -> None:
         self.begin(1)
         self.values["12345 13 2 DIGEST"] = self.world.host_domain("first.example")
-        self.play(ONE_SERVER, *FIRST_DAY, "Set a write budget", "Protect the domains", "Register a name")
+        self.play(ONE_SERVER, *FIRST_DAY, "Protect the domains", "Register a name")
         self.store_secrets()
         self.assert_working("server")
 
@@ -29,7 +29,7 @@ class NewTld(Player):
         self.register(self.new_name("unmounted"))
         self.one.mount_backups()
         self.assert_working("reboot", cause="backup")
-        self.one.run("namingo-admin backup verify --keys /mnt/offline/namingo.keys --newest")
+        self.one.run("namingo-admin backup verify --keys /mnt/offline/recovery.keys --newest")
 
     def grow(self) -> None:
         for number in [2, 3]:
@@ -76,14 +76,12 @@ class NewTld(Player):
         self.assert_working("restore")
 
     def rotate(self) -> None:
-        """The contact is encrypted with the new key, so only the new export can read it."""
+        """The contact is encrypted with the new key, which only the backup location has."""
         contact = self.new_name("c").removesuffix(".example")
         self.one.run(f"""
             namingo-admin keys rotate
             namingo-admin contact create {contact} --registrar alpha --name Rotated --city Town --country DK --email c@example.net --reason test
         """)
-        self.play(ONE_SERVER, "Export the keys")
-        self.one.run("mv namingo.keys /mnt/offline")
         self.assert_working("rotate")
 
         self.lose_all_machines()
@@ -96,17 +94,20 @@ class NewTld(Player):
         self.register(last)
         created = self.ask(f"domain show {last}")["created"]
         wait_for("True", lambda: str(self.is_archived(created)))
-        self.replace_machines(1)
-
-        self.play(ONE_SERVER, "Install")
-        self.one.run("cp /mnt/offline/{server.tar.gz,namingo.keys} .")
-        self.play(ONE_SERVER, "If the server is lost")
+        self.replace_server()
         self.one.run(f"namingo-admin domain show {last}")
         self.wait_for_no_failure()
 
+    def replace_server(self) -> None:
+        self.replace_machines(1)
+        self.play(ONE_SERVER, "Install")
+        self.one.run("cp /mnt/offline/{server.tar.gz,recovery.keys} .")
+        self.play(ONE_SERVER, "If the server is lost")
+
     def store_secrets(self) -> None:
+        """The first day's `server.tar.gz` stays, and must do for every restore."""
         self.play(ONE_SERVER, "Store the secrets offline")
-        self.one.run("mv server.tar.gz ca.tar.gz namingo.keys /mnt/offline")
+        self.one.run("mv ca.tar.gz /mnt/offline && if [ ! -e /mnt/offline/server.tar.gz ]; then mv server.tar.gz /mnt/offline; fi")
 
     @contextmanager
     def around(self, command: str) -> Iterator[None]:
@@ -124,6 +125,11 @@ class NewTld(Player):
         elif "restore-hold resume" in command:
             # The service has started before the election, and no reader types that fast.
             self.one.wait_for(" leads", "namingo-admin cluster status")
+            yield
+        elif command == "namingo-admin zone config --install" and self.one.path("recovery.keys").exists():
+            self.one.run("mv /var/lib/knot/keys /root/knot-keys")
+            self.one.wait_for("which this machine lacks", command)
+            self.one.run("test ! -e /etc/knot/knot.conf.old && rm -rf /var/lib/knot/keys && mv /root/knot-keys /var/lib/knot/keys")
             yield
         elif command.startswith("dig "):
             self.one.wait_for("ad; QUERY: 1, ANSWER: 2", command)

@@ -19,8 +19,8 @@ class Package(Player):
         for machine in machines:
             machine.bring(old)
             machine.run("dpkg --install namingo_*.deb")
-        self.one.run("namingo-admin init --tld example --service-domain example.net --voter 192.0.2.1 --standby 192.0.2.2")
-        invitation = self.one.start("namingo-admin cluster invite --init --config cluster.toml 2>&1 | tee invite.log")
+        self.one.run("namingo-admin init --tld example --service-domain example.net --voter 192.0.2.1 --standby 192.0.2.2 --no-backup")
+        invitation = self.one.start("namingo-admin cluster invite --init --no-backup --config cluster.toml 2>&1 | tee invite.log")
         printed = self.one.wait_for("node 2 (", "cat invite.log")
         for machine, command in zip(machines, re.findall(r"namingo-node join namingo\S+", printed), strict=True):
             machine.run(command)

@@ -9,8 +9,9 @@ ONE_SERVER = "one-server"
 GROWTH = "production-cluster"
 MOVE = "../how-to/cut-over"
 GTLD = "gtld"
-# From the package to a signed zone, exported keys and an onboarded registrar.
-FIRST_DAY = ["Install", "Start the registry", "Create the TLD", "Sign the zone", "Export the keys", "Onboard a registrar", "Check everything"]
+ROUTINE = "../how-to/small-tld"
+# From the package to a signed zone and an onboarded registrar.
+FIRST_DAY = ["Install", "Start the registry", "Create the TLD", "Sign the zone", "Onboard a registrar", "Check everything"]
 
 
 @dataclass
@@ -84,7 +85,7 @@ def count(steps: list[Command | Edit], *machines: int) -> tuple[int, int]:
 def check_counts() -> None:
     commands, files = count(read_steps(ONE_SERVER, *FIRST_DAY), 1)
     print(f"one server: {commands} commands, {files} edited file")
-    assert commands <= 10 and files <= 1
+    assert commands <= 9 and files <= 1
     assert list(read_sections(ONE_SERVER))[1 : 1 + len(FIRST_DAY)] == FIRST_DAY, "a section is not counted"
 
     for title, machine in [("Add two voters", 2), ("Add two voters", 3), ("Add an edge", 4)]:

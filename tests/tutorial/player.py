@@ -91,6 +91,12 @@ class Player:
             for machine in machines:
                 self.output = machine.run(command.text)
                 print(self.output, end="")
+            if "init --start" in command.text:
+                self.take_recovery_key()
+
+    def take_recovery_key(self) -> None:
+        assert "/var/lib/namingo/recovery.keys, to offline storage" in self.output
+        self.one.run("mv /var/lib/namingo/recovery.keys /mnt/offline")
 
     def join(self, machines: list[Machine], command: str) -> None:
         def tokens() -> list[str]:

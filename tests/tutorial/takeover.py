@@ -33,7 +33,7 @@ class Takeover(Player):
         for title in walk_through(MOVE):
             self.play(MOVE, title)
             if title == "Sign and serve the zones":
-                self.play(ONE_SERVER, "Export the keys", "Store the secrets offline")
+                self.play(ONE_SERVER, "Store the secrets offline")
             assert self.sampler.is_alive() and not self.sampler.failures, self.sampler.failures[:10]
         self.sampler.ended.set()
         print(f"Unbound validated all {self.sampler.count} answers")

@@ -293,7 +293,9 @@ async fn init_names_the_missing_ip_version() {
     let both = "--name-server a.nic.example=192.0.2.1=2001:db8::1,b.nic.example=192.0.2.2=2001:db8::2";
     for (options, of_zone, of_rdap) in [("--gtld", true, true), (both, false, false)] {
         let dir = tempfile::tempdir().unwrap();
-        let line = format!("init --tld example --service-domain nic.example --voter 192.0.2.1 {options}");
+        let line = format!(
+            "init --tld example --service-domain nic.example --voter 192.0.2.1 --no-backup {options}"
+        );
         let output = crate::run_cli::run(dir.path(), "", &Vec::from_iter(line.split(' '))).await;
         assert_eq!(output.status, 0, "{}", output.err);
         assert_eq!(output.out.contains("two name servers with IPv6"), of_zone, "{}", output.out);

@@ -1,11 +1,10 @@
 //! Bootstraps a new cluster on a loaded state: runs the first commands, and allocates its nodes.
 
 use crate::{
-    BackupError, Repetition, TakenBack, former_members, fresh_identifiers::Counters,
-    trial_restore::store_options,
+    AvailableKeys, BackupError, Repetition, TakenBack, former_members, fresh_identifiers::Counters,
+    keys::available::needed_by, trial_restore::store_options,
 };
-use config::{FormerMember, InitializedCluster, Rebootstrap, SealingKeys};
-use data_encoding::HEXLOWER;
+use config::{FormerMember, InitializedCluster, Rebootstrap};
 use registry::{
     Actor, Command, Outcome, Refusal, Reply, Request, StampedRequest, SvTridGenerator, Timestamp,
     billing::InvoiceNumber,
@@ -14,7 +13,7 @@ use registry::{
         node::{self, NodeAllocate},
         upgrade::UpgradeNote,
     },
-    crypto::keys,
+    crypto::recovery_key::RecoveryKeySet,
     engine::{
         apply::{CommittedEntry, apply_batch},
         feature_level::{self, LevelRaise, OLDEST_SERVED},
@@ -99,7 +98,7 @@ impl RestoreTarget {
     /// A key is missing, or the file system reports an error.
     pub(crate) fn bootstrap(
         self,
-        keys: &SealingKeys,
+        available: &AvailableKeys,
         predecessor: Predecessor,
     ) -> Result<RestoredCluster, BackupError> {
         let Predecessor {
@@ -114,7 +113,8 @@ impl RestoreTarget {
         } = predecessor;
         let RestoreTarget { store, log, mut staging } = self;
         let view = store.view();
-        let digest_offset = verify_state(&view, Some(keys))?;
+        let digest_offset = verify_state(&view)?;
+        let keys = available.select(&needed_by(&view)?)?;
         staging.ensure_sandbox_matches(registry::repository::is_sandbox(&view)?)?;
 
         let mut removed = Vec::new();
@@ -145,6 +145,12 @@ impl RestoreTarget {
         // The restored state may be outdated, so zones, mail and backups wait for the operator.
         commands.execute(Command::RestoreHold(RestoreHold { is_on: true }))?;
 
+        // The state may be from before this key replaced a stolen one. The rule refuses a key that the state knows.
+        if let Some(key) = available.recovery_key {
+            let set = RecoveryKeySet::next(&store.view(), key)?;
+            commands.run(commands.by.clone(), Command::RecoveryKeySet(set))?;
+        }
+
         if let Some(loss) = loss.as_mut().filter(|_| repeats_revocations) {
             for (change, repetition) in &mut loss.changes {
                 *repetition = commands.repeat(change)?;
@@ -173,7 +179,7 @@ impl RestoreTarget {
         drop((store, log));
 
         Ok(RestoredCluster {
-            cluster: staging.complete(first, &numbers, keys)?,
+            cluster: staging.complete(first, &numbers, &keys)?,
             first,
             renumbered: numbers,
             unlisted,
@@ -218,40 +224,14 @@ fn random() -> Result<u128, BackupError> {
 /// Checks that a cluster can start on a state. Returns the offset of its digest.
 ///
 /// # Errors
-/// A row can't be read, the state needs a newer version, or these keys can't decrypt everything in it.
-pub(crate) fn verify_state(view: &View, keys: Option<&SealingKeys>) -> Result<u128, BackupError> {
+/// A row can't be read, or the state needs a newer version.
+pub(crate) fn verify_state(view: &View) -> Result<u128, BackupError> {
     let digest_offset = storage::digest_offset(view)?;
     let level = feature_level::current(view)?;
     if level > feature_level::readable() {
         return Err(StorageError::Newer { level }.into());
     }
-
-    let Some(keys) = keys else { return Ok(digest_offset) };
-    let needed = keys::all(view)?.into_iter().filter(|(_, epoch)| epoch.is_needed());
-    let needed = needed.map(|(number, epoch)| (number, epoch.fingerprint.to_string())).collect();
-    ensure_keys_present(&needed, keys).map(|()| digest_offset)
-}
-
-/// # Errors
-/// An epoch's key is missing or different.
-pub(crate) fn ensure_keys_present(
-    needed: &BTreeMap<u32, String>,
-    keys: &SealingKeys,
-) -> Result<(), BackupError> {
-    let available = keys.fingerprints();
-    for (epoch, fingerprint) in needed {
-        let found = available.get(epoch).map(|bytes| HEXLOWER.encode(bytes));
-        if found.as_ref() != Some(fingerprint) {
-            let instead =
-                found.map_or_else(|| "there is none".to_owned(), |found| format!("there is {found}"));
-            let reason = format!(
-                "the sealing key of epoch {epoch} with the fingerprint {fingerprint} is needed, and {instead}; take the \
-                 file that `keys export` wrote last"
-            );
-            return Err(BackupError::Refused(reason));
-        }
-    }
-    Ok(())
+    Ok(digest_offset)
 }
 
 /// Commands that are applied to the state before the cluster starts.

@@ -3,9 +3,9 @@
 use crate::{
     BackupError, BackupLocation, BackupManifest, BackupOwner, checksum,
     compression::{self, PART_BYTES},
+    keys,
     manifest::PartInfo,
 };
-use registry::crypto::keys;
 use std::{
     collections::BTreeMap,
     io, thread,
@@ -36,8 +36,7 @@ impl BackupSource {
     ) -> Result<BackupSource, BackupError> {
         let mut needed = BTreeMap::new();
         for view in views {
-            let epochs = keys::all(view)?.into_iter().filter(|(_, epoch)| epoch.is_needed());
-            needed.extend(epochs.map(|(number, epoch)| (number, epoch.fingerprint.to_string())));
+            needed.extend(keys::available::needed_by(view)?);
         }
         Ok(BackupSource { snapshot, owner, keys: needed })
     }

@@ -6,12 +6,13 @@
 //!   PLACE/CLUSTER/history/choices/, discontinuities/                    what operators and nodes know about forks
 //!   PLACE/CLUSTER/state/INDEX/, log/FIRST-NODE                          legacy files, which name no history
 //!   PLACE/CLUSTER/live.json, held.json                                  since when it is a live registry, or a held copy
+//!   PLACE/CLUSTER/keys/                                                 the sealing keys, encrypted to a recovery key
 //!   PLACE/CLUSTER/pruned/INDEX                                          how far pruning has gone
 //!   PLACE/CLUSTER/relatives/, PLACE/choices/                            what is known about clusters that overlap
 //! ```
 //! A state is written from a snapshot that pins the state file, so the registry doesn't have to wait. Together with the
 //! archived log, any second can be restored. Contacts and passwords stay sealed in a backup, so a restore needs the
-//! exported keys.
+//! recovery key, or an export of the sealing keys.
 //!
 //! [`create()`] and [`LogArchiver`] write backups, [`verify()`] and [`prune()`] maintain them. [`restore()`] and [`recover`]
 //! bootstrap a new cluster on a state. The node decides when to make backups.
@@ -25,6 +26,7 @@ mod error;
 mod former_members;
 mod fresh_identifiers;
 mod history;
+mod keys;
 mod known_backups;
 mod list_backups;
 mod live_or_copy_marker;
@@ -51,6 +53,7 @@ pub use history::{
     ForkCheck, HistoryPoint, HistorySummary, LocalLog, MissingWrites, OwnArchive, ParseHistoryError, choose,
     lists_entries_after, log_end, missing_writes,
 };
+pub use keys::{available::AvailableKeys, saved::save_keys};
 pub use known_backups::{KnownBackups, MissingBackups};
 pub use list_backups::BackupCatalog;
 pub use live_or_copy_marker::ClusterMarker;

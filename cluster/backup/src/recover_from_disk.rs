@@ -11,7 +11,7 @@ use crate::{
     restore::replay,
     trial_restore::store_options,
 };
-use config::{FormerMember, KnownMembers, NodeBundle, SealingKeys, load_keys, paths};
+use config::{FormerMember, KeyFile, KnownMembers, NodeBundle, SealingKeys, paths};
 use durable::DEFAULT_MODE;
 use raft::RecoveredLog;
 use registry::{RegistrarId, StampedRequest, Timestamp, engine::tables};
@@ -169,7 +169,7 @@ pub fn recover(
     let old = StoppedNode::open(dir)?;
     let loss = old.loss()?;
     let keys: SealingKeys = match keys {
-        Some(file) => load_keys(file)?,
+        Some(file) => KeyFile::load(file)?.keys,
         None if old.bundle.keys.is_empty() => {
             let reason = "is an edge and has no keys; pass the file that `keys export` wrote with --keys";
             return Err(BackupError::Refused(format!("{} {reason}", dir.display())));
@@ -209,7 +209,7 @@ pub fn recover(
     let reason = format!("recovered from {}", dir.display());
     let predecessor =
         Predecessor { highest, members, has_current_addresses: true, reason, ..Predecessor::default() };
-    let bootstrapped = target.bootstrap(&keys, predecessor)?;
+    let bootstrapped = target.bootstrap(&keys.into(), predecessor)?;
 
     if !is_dry_run {
         let reason = format!("its data was recovered into cluster {}\n", bootstrapped.cluster.cluster_id);

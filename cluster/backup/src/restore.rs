@@ -1,13 +1,13 @@
 //! Bootstraps a new cluster from a backup and the archived log.
 
 use crate::{
-    BackupCatalog, BackupError, BackupManifest, ClusterMarker, RestoredCluster,
-    bootstrap_new_cluster::{Predecessor, RestoreTarget, ensure_keys_present},
+    AvailableKeys, BackupCatalog, BackupError, BackupManifest, ClusterMarker, RestoredCluster,
+    bootstrap_new_cluster::{Predecessor, RestoreTarget},
     fresh_identifiers::{self, Counters},
     log_archive::ArchiveReader,
     read_state, restore_loss,
 };
-use config::load_keys;
+use config::KeyFile;
 use raft::LoggedEntry;
 use registry::{
     Timestamp,
@@ -43,7 +43,7 @@ pub async fn restore(
     restore_with(catalog, RestoreOptions { at, ..RestoreOptions::default() }, keys, config).await
 }
 
-/// Bootstraps the cluster that the file `config` describes. `keys` is a file written by `keys export`. If a backup is
+/// Bootstraps the cluster that the file `config` describes. `keys` is a [`KeyFile`]. If a backup is
 /// damaged, an older one is used with the archived log, and the result has warnings.
 ///
 /// # Errors
@@ -58,8 +58,8 @@ pub async fn restore_with(
     let RestoreOptions { at, is_dry_run, .. } = options;
     let catalog = &catalog.follow(None).await?;
     let newest = catalog.newest(at)?;
-    let keys = load_keys(keys)?;
-    ensure_keys_present(&newest.keys, &keys)?;
+    let keys = AvailableKeys::recover(KeyFile::load(keys)?, &catalog.location).await?;
+    keys.select(&newest.keys)?;
 
     let mut damage = catalog.damaged.clone();
     for backup in catalog.backups.iter().rev().filter(|backup| backup.index <= newest.index) {

@@ -1,15 +1,22 @@
 //! Restores each backup of a cluster in a temporary directory, and reports those that fail.
 
 use crate::{
-    BackupCatalog, BackupError, BackupManifest,
-    bootstrap_new_cluster::{ensure_keys_present, verify_state},
+    AvailableKeys, BackupCatalog, BackupError, BackupLocation, BackupManifest,
+    bootstrap_new_cluster::verify_state,
+    keys::{
+        available::{NeededKeys, needed_by},
+        saved::{self, SavedKey},
+    },
     log_archive::ArchiveReader,
     read_state,
     restore::replay,
     trial_restore::open_store,
 };
-use config::{SealingKeys, load_keys};
-use registry::Timestamp;
+use config::KeyFile;
+use registry::{
+    Timestamp,
+    crypto::recovery_key::{self, RecoveryKey},
+};
 use std::{fs::Permissions, os::unix::fs::PermissionsExt, path::Path, sync::Arc};
 use storage::{Read, Store};
 use tempfile::TempDir;
@@ -28,8 +35,8 @@ pub struct BackupVerification {
     pub damage: Vec<BackupError>,
 }
 
-/// Loads each backup, replays the log after it, and checks the result as a restore does. `keys` is a file written by
-/// `keys export`. [`durable::temp_dir`] needs room for one state.
+/// Loads each backup, replays the log after it, and checks the result as a restore does. `keys` is a [`KeyFile`].
+/// [`durable::temp_dir`] needs room for one state.
 ///
 /// # Errors
 /// The location or the keys can't be read, no history is chosen, or a state can't be built here. Damage is part of the
@@ -37,7 +44,11 @@ pub struct BackupVerification {
 pub async fn verify(catalog: &BackupCatalog, keys: Option<&Path>) -> Result<BackupVerification, BackupError> {
     let catalog = &catalog.follow(None).await?;
     let location = &catalog.location;
-    let keys = keys.map(load_keys).transpose()?.map(Arc::new);
+    let available = match keys {
+        Some(file) => Some(AvailableKeys::recover(KeyFile::load(file)?, location).await?),
+        None => None,
+    };
+    let saved = saved::read(location, None).await?;
     let mut found = BackupVerification {
         intact: Vec::new(),
         until: None,
@@ -48,7 +59,7 @@ pub async fn verify(catalog: &BackupCatalog, keys: Option<&Path>) -> Result<Back
     // Newest first: each backup must cover the log up to the next one that loads.
     let mut next: Option<&BackupManifest> = None;
     for backup in catalog.backups.iter().rev() {
-        if let Some(Err(missing)) = keys.as_ref().map(|keys| ensure_keys_present(&backup.keys, keys)) {
+        if let Some(Err(missing)) = available.as_ref().map(|keys| keys.select(&backup.keys)) {
             found.record(missing)?;
             continue;
         }
@@ -64,7 +75,19 @@ pub async fn verify(catalog: &BackupCatalog, keys: Option<&Path>) -> Result<Back
             continue;
         }
 
-        match verify_log(catalog, backup, next, store, keys.clone()).await {
+        let verified = verify_log(catalog, backup, next, store.clone()).await.and_then(|reached| {
+            let view = store.view();
+            let needed = needed_by(&view)?;
+            if let Some(available) = &available {
+                available.select(&needed)?;
+            }
+            if let Some(current) = recovery_key::current(&view)? {
+                // An older backup may need a retired key, which only a former recovery key decrypts.
+                ensure_saved(location, &saved, &needed, next.is_none().then_some(current))?;
+            }
+            Ok(reached)
+        });
+        match verified {
             Ok((until, first_unread)) => {
                 if let Some(next) = next.filter(|next| first_unread < next.index && until < next.at()) {
                     found.gaps.insert(0, (until, next.at()));
@@ -87,7 +110,6 @@ async fn verify_log(
     backup: &BackupManifest,
     next: Option<&BackupManifest>,
     store: Arc<Store>,
-    keys: Option<Arc<SealingKeys>>,
 ) -> Result<(Timestamp, u64), BackupError> {
     let end = next.map_or(u64::MAX, |next| next.index);
     let mut until = backup.at();
@@ -114,8 +136,28 @@ async fn verify_log(
         return Err(BackupError::damaged(&log, reason));
     }
 
-    spawn_blocking(move || verify_state(&store.view(), keys.as_deref())).await??;
+    spawn_blocking(move || verify_state(&store.view())).await??;
     Ok((until, reader.next))
+}
+
+/// Checks that a recovery key, or any, would find the keys.
+fn ensure_saved(
+    location: &BackupLocation,
+    saved: &[SavedKey],
+    needed: &NeededKeys,
+    recovery_key: Option<RecoveryKey>,
+) -> Result<(), BackupError> {
+    let usable = || saved.iter().filter(|key| recovery_key.is_none_or(|wanted| wanted == key.recovery_key));
+    for (epoch, fingerprint) in needed {
+        if !usable().any(|key| key.is(*epoch, fingerprint)) {
+            let reason = "the recovery key finds no sound copy of it; `backup create` saves it again, if a node has it";
+            return Err(BackupError::damaged(
+                &format!("the sealing key of epoch {epoch} in {location}"),
+                reason,
+            ));
+        }
+    }
+    Ok(())
 }
 
 impl BackupVerification {

@@ -73,7 +73,8 @@ impl Harness {
         let file = harness.config("old");
         config::init(&ClusterFile::load(&file).unwrap()).unwrap();
         let node = paths::node_dir(&harness.path("old"), 1);
-        let fingerprint = KeyFingerprint(config::export_keys(&node, &harness.path("keys")).unwrap()[&1]);
+        let fingerprint =
+            KeyFingerprint(config::export_keys(&node, &harness.path("keys"), None).unwrap()[&1]);
         let repository = RepositoryCreate {
             name: "main".into(),
             roid_suffix: "LAB".into(),
@@ -261,7 +262,7 @@ async fn restore_needs_the_right_keys() {
     let other = harness.config("other");
     config::init(&ClusterFile::load(&other).unwrap()).unwrap();
     let keys = harness.path("other-keys");
-    config::export_keys(&paths::node_dir(&harness.path("other"), 1), &keys).unwrap();
+    config::export_keys(&paths::node_dir(&harness.path("other"), 1), &keys, None).unwrap();
     let refused = restore(&harness.catalog().await, None, &keys, &harness.config("refused")).await;
     let message = refused.unwrap_err().to_string();
     assert!(message.contains("sealing key of epoch 1") && message.contains("keys export"), "{message}");

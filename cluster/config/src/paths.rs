@@ -33,6 +33,8 @@ pub const EPP_KEY: &str = "epp.key";
 pub const ACME: &str = "acme_certificates";
 /// The directory of sealing keys.
 pub const KEYS: &str = "keys";
+/// In the data directory, until the operator takes it away: the recovery key of a new cluster.
+pub const RECOVERY_KEYS: &str = "recovery.keys";
 /// Encrypted deposits that wait for their upload.
 pub const DEPOSITS: &str = "deposits";
 /// The commands that registrars sent to the node.

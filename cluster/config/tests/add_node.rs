@@ -124,7 +124,7 @@ fn an_edge_gets_no_keys() {
 fn keys_come_from_an_export_without_a_local_node() {
     let fixture = Fixture::bootstrapped();
     let exported = fixture.dir.path().join("keys.export");
-    export_keys(&fixture.node(1), &exported).unwrap();
+    export_keys(&fixture.node(1), &exported, None).unwrap();
     let keys = SealingKeys::load_for_node(&fixture.node(1)).unwrap();
     fs::remove_dir_all(fixture.node(1)).unwrap();
     let refused = fixture.prepare(ConfiguredRole::Voter, addresses(7201), None).err().unwrap();

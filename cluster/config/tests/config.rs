@@ -142,6 +142,8 @@ fn a_written_file_reads_back() {
             roid_suffix: "X_1".into(),
             documentation_addresses: true,
             sandbox: true,
+            max_writes_per_second: None,
+            max_wait_seconds: None,
         },
         terms: TermsOfUse {
             text: Some("For \"you\".\nNot for spam.".into()),

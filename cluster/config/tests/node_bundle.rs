@@ -227,12 +227,12 @@ fn a_damaged_bundle_is_refused_with_the_file_and_the_remedy() {
         (
             1,
             |m| fs::remove_file(m.node(1).join("keys/epoch-1.key")).unwrap(),
-            "data/node-1/keys: has no sealing keys, but a voter needs them; run `namingo-admin keys import namingo.keys` with the file that `keys export` wrote",
+            "data/node-1/keys: has no sealing keys, but a voter needs them; run `namingo-admin keys import recovery.keys`, or import an export from another node",
         ),
         (
             1,
             |m| fs::write(m.node(1).join("keys/epoch-1.key"), [1; 63]).unwrap(),
-            "data/node-1/keys/epoch-1.key: a sealing key has 64 bytes, but this one has 63; remove it and run `namingo-admin keys import namingo.keys` with the file that `keys export` wrote",
+            "data/node-1/keys/epoch-1.key: a sealing key has 64 bytes, but this one has 63; remove it and run `namingo-admin keys import recovery.keys`, or import an export from another node",
         ),
         (
             1,

@@ -50,16 +50,22 @@ fn exported_keys_can_be_imported() {
     SealingKeys::store(&node, 2, &[2; 64]).unwrap();
     let before = SealingKeys::load_for_node(&node).unwrap();
     let file = dir.path().join("backup");
-    let exported = export_keys(&node, &file).unwrap();
+    let exported = export_keys(&node, &file, None).unwrap();
     assert_eq!(exported, before.fingerprints());
     assert_eq!(fs::metadata(&file).unwrap().permissions().mode() & 0o777, 0o600);
-    let reason = export_keys(&node, &file).unwrap_err().to_string();
+    let reason = export_keys(&node, &file, None).unwrap_err().to_string();
     assert!(reason.ends_with("already exists; export to a new file"), "{reason}");
-    assert_eq!(import_keys(&node, 1, &file).unwrap(), ImportedKeys { added: vec![], present: vec![1, 2] });
+    assert_eq!(
+        import_keys(&node, 1, &file, SealingKeys::default()).unwrap(),
+        ImportedKeys { added: vec![], present: vec![1, 2] }
+    );
     fs::remove_file(node.join("keys/epoch-1.key")).unwrap();
-    assert_eq!(import_keys(&node, 1, &file).unwrap(), ImportedKeys { added: vec![1], present: vec![2] });
+    assert_eq!(
+        import_keys(&node, 1, &file, SealingKeys::default()).unwrap(),
+        ImportedKeys { added: vec![1], present: vec![2] }
+    );
     fs::remove_dir_all(node.join("keys")).unwrap();
-    assert_eq!(import_keys(&node, 1, &file).unwrap().added, [1, 2]);
+    assert_eq!(import_keys(&node, 1, &file, SealingKeys::default()).unwrap().added, [1, 2]);
     assert_eq!(SealingKeys::load_for_node(&node).unwrap(), before);
     let mode = |path: &str| fs::metadata(node.join(path)).unwrap().permissions().mode() & 0o777;
     assert_eq!((mode("keys"), mode("keys/epoch-2.key")), (0o700, 0o600));
@@ -81,37 +87,38 @@ fn a_stored_key_replaces_the_one_before_and_leaves_no_draft() {
 fn invalid_key_files_are_refused_and_change_nothing() {
     let (dir, node, edge) = fixture();
     let file = dir.path().join("backup");
-    export_keys(&node, &file).unwrap();
+    export_keys(&node, &file, None).unwrap();
     let text = fs::read_to_string(&file).unwrap();
     let secret = text.split("secret = \"").nth(1).unwrap().split('"').next().unwrap().to_owned();
     let other = dir.path().join("other");
     let before = SealingKeys::load_for_node(&node).unwrap();
 
-    refused(import_keys(&edge, 2, &file), "must not have sealing keys");
+    refused(import_keys(&edge, 2, &file, SealingKeys::default()), "must not have sealing keys");
     refused(
-        import_keys(&node, 1, &dir.path().join("missing")),
-        "is missing; name the file that `keys export` wrote",
+        import_keys(&node, 1, &dir.path().join("missing"), SealingKeys::default()),
+        "is missing; name the file that `init` or `keys export` wrote",
     );
     write_private(&other, &text.replace("cluster_id = \"", "cluster_id = \"0"));
-    refused(import_keys(&node, 1, &other), "has keys of cluster 0");
+    refused(import_keys(&node, 1, &other, SealingKeys::default()), "has keys of cluster 0");
     write_private(&other, &text.replacen(&secret[..4], "zzzz", 1));
-    refused(import_keys(&node, 1, &other), "epoch 1 is damaged");
+    refused(import_keys(&node, 1, &other, SealingKeys::default()), "epoch 1 is damaged");
     let flipped = if secret.starts_with('0') { "1" } else { "0" };
     write_private(&other, &text.replacen(&secret, &format!("{flipped}{}", &secret[1..]), 1));
-    refused(import_keys(&node, 1, &other), "epoch 1 is damaged");
+    refused(import_keys(&node, 1, &other, SealingKeys::default()), "epoch 1 is damaged");
     write_private(&other, &format!("secret = {secret}"));
-    let reason = import_keys(&node, 1, &other).unwrap_err().to_string();
+    let reason = import_keys(&node, 1, &other, SealingKeys::default()).unwrap_err().to_string();
     assert!(
-        reason.ends_with("is not a file that `keys export` wrote") && !reason.contains(&secret[..8]),
+        reason.ends_with("is not a file that `init` or `keys export` wrote")
+            && !reason.contains(&secret[..8]),
         "{reason}"
     );
     fs::set_permissions(&file, fs::Permissions::from_mode(0o644)).unwrap();
-    refused(import_keys(&node, 1, &file), "chmod 600");
+    refused(import_keys(&node, 1, &file, SealingKeys::default()), "chmod 600");
     assert_eq!(SealingKeys::load_for_node(&node).unwrap(), before);
 
     fs::set_permissions(&file, fs::Permissions::from_mode(0o600)).unwrap();
     SealingKeys::store(&node, 1, &[9; 64]).unwrap();
-    refused(import_keys(&node, 1, &file), "has a different key for epoch 1");
+    refused(import_keys(&node, 1, &file, SealingKeys::default()), "has a different key for epoch 1");
     assert!(node.join(paths::KEYS).join(paths::epoch_file(1)).exists());
 }
 
@@ -119,7 +126,7 @@ fn invalid_key_files_are_refused_and_change_nothing() {
 fn a_secret_is_never_shown() {
     let (dir, node, _) = fixture();
     SealingKeys::store(&node, 2, &[0xAB; 64]).unwrap();
-    export_keys(&node, &dir.path().join("backup")).unwrap();
+    export_keys(&node, &dir.path().join("backup"), None).unwrap();
     let debug = format!("{:?}", SealingKeys::load_for_node(&node).unwrap());
     assert_eq!(debug, "SealingKeys(epochs [1, 2])");
 }
@@ -133,6 +140,6 @@ fn a_key_with_a_wrong_bit_is_not_exported() {
     fs::write(key, bytes).unwrap();
 
     let file = dir.path().join("backup");
-    let reason = export_keys(&node, &file).unwrap_err().to_string();
+    let reason = export_keys(&node, &file, None).unwrap_err().to_string();
     assert!(reason.contains("epoch-1.key: doesn't match") && !file.exists(), "{reason}");
 }

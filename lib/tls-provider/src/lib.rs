@@ -17,3 +17,8 @@ pub fn default_provider() -> rustls::crypto::CryptoProvider {
 pub fn install_default() {
     drop(default_provider().install_default());
 }
+
+/// HPKE (RFC 9180) with X25519, HKDF-SHA256 and AES-256-GCM. Backups are encrypted with it, so it never changes.
+pub fn hpke() -> &'static dyn rustls::crypto::hpke::Hpke {
+    rustls::crypto::aws_lc_rs::hpke::DH_KEM_X25519_HKDF_SHA256_AES_256
+}

@@ -7,7 +7,7 @@ use config::{ClusterFile, NodeBundle, paths};
 use job::{Job, JobProgress};
 use path_permits::PathPermits;
 use registry::{Timestamp, view};
-use std::{path, sync::Arc, time::Duration};
+use std::{fs, os::unix::fs::MetadataExt, path, sync::Arc, time::Duration};
 use tokio::time::{Instant, sleep, timeout};
 
 /// How often the job checks the archived log. It checks a directory for its earlier files in every run.
@@ -69,6 +69,7 @@ impl BackupService {
             return Ok(());
         }
 
+        self.save_keys(&location, None).await?;
         self.check_rivals(&location).await;
         let catalog = self.list_own(location).await?;
         self.state.lock().may_be_forked = false;
@@ -76,11 +77,21 @@ impl BackupService {
         self.check_log(&mut read, &catalog).await
     }
 
+    /// Whether the location is a directory on the file system of this node's data. A mount that hangs is another one.
+    pub async fn is_on_own_disk(&self) -> bool {
+        let Some((name, _)) = self.config.as_ref().filter(|_| self.is_directory()) else { return false };
+        let node_dir = self.node_dir.clone();
+        let compare = move |location: &path::Path| {
+            Ok::<_, std::io::Error>(fs::metadata(location)?.dev() == fs::metadata(node_dir)?.dev())
+        };
+        path_permits::read(name, compare).await.flatten().unwrap_or(false)
+    }
+
     /// Whether the cluster's marker is missing from a location in which this node has seen it. An empty directory
     /// looks like a first start, so the node remembers that in its own directory.
     pub(super) async fn has_lost_files(&self, location: &BackupLocation) -> Result<bool, BackupError> {
         let name = absolute_name(location.to_string(), self.is_directory());
-        let file = self.location_file.clone();
+        let file = self.node_dir.join(paths::BACKUP_LOCATION);
         // Every caller has a deadline, and tries again.
         let permits = PathPermits::of(&file);
         let remembered = permits.run(move || config::bounded_read::read_text(&file)).await;
@@ -90,7 +101,7 @@ impl BackupService {
 
         let has_marker = ClusterMarker::exists(location).await?;
         if has_marker && !is_known {
-            let file = self.location_file.clone();
+            let file = self.node_dir.join(paths::BACKUP_LOCATION);
             if let Err(error) = permits.run(move || durable::write(file, name)).await.flatten() {
                 tracing::warn!(%error, "the backup location can't be noted; its loss may go unnoticed");
             }

@@ -1,6 +1,6 @@
 //! The job that archives the log.
 
-use super::{BackupService, BackupServiceError};
+use super::{BackupService, BackupServiceError, keys::KeySet};
 use crate::{confirmed_time, consensus::is_on_hold};
 use backup::{ArchiveFindings, BackupCatalog, BackupError, BackupLocation, LogArchiver};
 use job::{Job, JobProgress};
@@ -20,6 +20,7 @@ struct ArchiveCursor {
     term: u64,
     /// The peers that needed a snapshot at the last run.
     lagging: BTreeSet<u64>,
+    saved_keys: Option<KeySet>,
 }
 
 impl BackupService {
@@ -111,7 +112,7 @@ impl BackupService {
     ) -> Result<ArchiveCursor, BackupServiceError> {
         let status = self.cluster.status();
         // In another term, another node may have been the leader, and may have saved log entries.
-        let ArchiveCursor { location, mut archive, term, lagging: were_lagging } =
+        let ArchiveCursor { location, mut archive, term, lagging: were_lagging, saved_keys } =
             match self.if_still_valid(cursor.filter(|cursor| cursor.term == status.term)).await? {
                 Some(cursor) => cursor,
                 None => {
@@ -120,7 +121,13 @@ impl BackupService {
                         None => self.open_location().await?,
                     };
                     let archive = LogArchiver::for_log(&location, &self.log, findings).await?;
-                    ArchiveCursor { location, archive, term: status.term, lagging: BTreeSet::new() }
+                    ArchiveCursor {
+                        location,
+                        archive,
+                        term: status.term,
+                        lagging: BTreeSet::new(),
+                        saved_keys: None,
+                    }
                 }
             };
 
@@ -131,9 +138,10 @@ impl BackupService {
         let may_wait = were_lagging.is_subset(&lagging);
 
         let time = confirmed_time::now(&self.cluster);
+        let saved_keys = self.save_keys(&location, saved_keys).await?;
         archive.catch_up(&self.log, may_wait, findings).await?;
         self.metrics.set_backup_time("log", time);
-        Ok(ArchiveCursor { location, archive, term, lagging })
+        Ok(ArchiveCursor { location, archive, term, lagging, saved_keys })
     }
 
     /// Drops the cursor if the archive no longer ends where this node left it, as after a late mount. The node then goes

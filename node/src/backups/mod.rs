@@ -8,6 +8,7 @@ mod check;
 mod deleted;
 mod forks;
 mod full;
+mod keys;
 mod log_archive;
 mod newest;
 mod prune;
@@ -17,16 +18,16 @@ mod single_task;
 
 pub use check::has_seen_location;
 
-use crate::{consensus::RaftNode, jobs::Jobs, local_log, metrics::NodeMetrics};
+use crate::{consensus::RaftNode, jobs::Jobs, keys::KeyRing, local_log, metrics::NodeMetrics};
 use backup::{
     ArchiveCheck, BackupCatalog, BackupError, BackupLocation, BackupManifest, BackupOwner, BackupSource,
     CatalogCache, ClusterMarker, ForkCheck, HistoryPoint, LocalLog, LogArchiver, RivalCheck,
 };
-use config::{BackupConfig, ClusterFile, NodeBundle, paths};
+use config::{BackupConfig, ClusterFile, NodeBundle};
 use job::{Job, JobProgress, JobSpec};
 use operations::{BackupStatus, BackupView, DateTime, Probe};
 use parking_lot::Mutex;
-use registry::{Timestamp, crypto::keys, repository};
+use registry::{Timestamp, crypto, repository};
 use single_task::SingleTask;
 use std::{
     path::PathBuf,
@@ -77,6 +78,15 @@ pub enum BackupServiceError {
     NoFullBackup,
     #[error("the cluster is on restore hold, so only `namingo-admin backup create` saves its changes")]
     OnHold,
+    #[error(
+        "the registry has no recovery key; at feature level 10, run `namingo-admin keys export recovery.keys`, and move \
+         that file to offline storage"
+    )]
+    NoRecoveryKey,
+    #[error(
+        "{0} has no backups of this cluster; run this on a voter that shares the location with the leader"
+    )]
+    NotShared(String),
     #[error(transparent)]
     Backup(#[from] BackupError),
     #[error(transparent)]
@@ -90,6 +100,8 @@ pub struct BackupService {
     owner: BackupOwner,
     /// Fingerprints of the node's sealing keys.
     keys: Vec<[u8; 8]>,
+    key_ring: Arc<KeyRing>,
+    node_dir: PathBuf,
     config: Option<(String, BackupConfig)>,
     /// Opened once, because its HTTP client loads all root certificates.
     bucket: OnceLock<BackupLocation>,
@@ -109,8 +121,6 @@ pub struct BackupService {
     /// The tasks that an observation leaves running.
     listing: SingleTask,
     rival_search: SingleTask,
-    /// Names the location in which this node has seen the cluster's files.
-    location_file: PathBuf,
 }
 
 #[derive(Debug, Default)]
@@ -201,6 +211,8 @@ impl BackupService {
                 repository: bundle.manifest.repository.name.clone(),
             },
             keys: bundle.keys.fingerprints().into_values().collect(),
+            key_ring: jobs.key_ring.clone(),
+            node_dir: bundle.dir.clone(),
             config: file.backup_location().zip(file.backup.clone()),
             bucket: OnceLock::new(),
             metrics: jobs.metrics.clone(),
@@ -214,7 +226,6 @@ impl BackupService {
             rival_check: tokio::sync::Mutex::default(),
             listing: SingleTask::default(),
             rival_search: SingleTask::default(),
-            location_file: bundle.dir.join(paths::BACKUP_LOCATION),
         });
 
         if let Some(config) = &file.backup {
@@ -354,7 +365,7 @@ impl BackupService {
 
         // A new cluster registers its first key just after it is ready. A restore finds earlier restores by a backup's keys.
         let until = Instant::now() + FIRST_KEY_TIMEOUT;
-        while keys::current(&store.view())?.is_none() && Instant::now() < until {
+        while crypto::keys::current(&store.view())?.is_none() && Instant::now() < until {
             sleep(Duration::from_millis(50)).await;
         }
 
@@ -362,6 +373,7 @@ impl BackupService {
         let snapshot = self.cluster.snapshot().await.map_err(|e| BackupError::State(e.to_string()))?;
         let subject = BackupSource::new(snapshot, self.owner.clone(), [&before, &store.view()])?;
         drop(before);
+        self.save_keys(location, None).await?;
         LogArchiver::prepare_backup(location, &self.log).await?;
         let created = backup::create(location, subject).await?;
         tracing::info!(index = created.index, octets = created.bytes(), %location, "a backup was made");

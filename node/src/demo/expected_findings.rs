@@ -54,10 +54,10 @@ fn of_zones(repository: &str) -> Vec<(FindingStatus, String)> {
 }
 
 fn of_registrars() -> Vec<(FindingStatus, String)> {
-    let mut all = vec![
-        (Warning, "No default write budget is set,".to_owned()),
-        (Warning, "One staff user alone, or another registrar's rename of a host, can redirect".to_owned()),
-    ];
+    let mut all = vec![(
+        Warning,
+        "One staff user alone, or another registrar's rename of a host, can redirect".to_owned(),
+    )];
     for (handle, _) in REGISTRARS {
         all.push((Failure, format!("{handle} has no account in EUR,")));
         all.push((Warning, format!("{handle} has never logged in.")));

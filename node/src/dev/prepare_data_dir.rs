@@ -202,6 +202,8 @@ fn cluster_file(options: &DevOptions) -> Result<ClusterFile, FatalError> {
             roid_suffix: "NAMINGO".into(),
             documentation_addresses: true,
             sandbox: options.is_sandbox,
+            max_writes_per_second: None,
+            max_wait_seconds: None,
         },
         terms: TermsOfUse::default(),
         access: config::AccessConfig::default(),

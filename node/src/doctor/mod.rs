@@ -136,9 +136,10 @@ impl Observer {
         let cluster = &self.jobs.cluster;
         let is_voter =
             cluster.status().members.get(&cluster.id()).is_some_and(|own| own.role == RaftRole::Voter);
-        let (round_trips_ms, backup, mail, certificates, primaries) = tokio::join!(
+        let (round_trips_ms, backup, has_local_backups, mail, certificates, primaries) = tokio::join!(
             async { if is_voter { self.round_trips_ms().await } else { BTreeMap::new() } },
             async { if is_voter { Box::pin(self.newest_backup(request)).await } else { None } },
+            async { is_voter && self.backups.is_on_own_disk().await },
             async { if is_voter { Box::pin(self.mail_session()).await } else { None } },
             self.certificates(),
             self.checked_primaries(),
@@ -148,6 +149,7 @@ impl Observer {
         // The directory may be closed to the node's user. Then it is there, and so is the key.
         let has_key = authority.join(paths::CA_KEY).try_exists().unwrap_or(true);
         let authority = std::path::absolute(&authority).unwrap_or(authority);
+        let recovery_keys = authority.with_file_name(paths::RECOVERY_KEYS);
 
         NodeObservation {
             is_voter,
@@ -164,6 +166,8 @@ impl Observer {
             peers: self.listed_peers(has_key),
             primaries,
             authority_dir: has_key.then(|| authority.display().to_string()),
+            recovery_key_file: recovery_keys.exists().then(|| recovery_keys.display().to_string()),
+            has_local_backups,
             backup,
             mail,
             stripe_refusals: self.stripe.as_ref().map(|stripe| stripe.refusals()).unwrap_or_default(),

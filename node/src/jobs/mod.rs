@@ -16,6 +16,7 @@ pub(crate) mod zone;
 pub mod cluster_job_status;
 mod domain_count;
 mod error;
+mod first_settings;
 mod inbox_mail;
 mod index_build;
 mod log_purge;
@@ -122,7 +123,7 @@ impl Jobs {
 
         tasks.spawn(self.key_ring.clone().follow(self.job_registry.clone()));
         tasks.spawn(self.clone().hand_over_keys());
-        tasks.spawn(self.clone().reencrypt());
+        tasks.spawn(self.clone().reencrypt(bundle.manifest.clone()));
 
         tasks.spawn(self.clone().publish_zones());
         if file.nodes[&bundle.node].role.holds_keys() {

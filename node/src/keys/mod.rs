@@ -249,11 +249,11 @@ impl KeyRing {
 
     fn describe_mismatch(&self, mismatch: &KeyMismatch) -> String {
         let node = self.bundle.node;
-        let import = "namingo-admin keys import namingo.keys";
+        let import = "namingo-admin keys import recovery.keys";
         match mismatch {
             KeyMismatch::Missing { epoch, expected } => format!(
                 "node {node} holds no sealing key of epoch {epoch} ({expected}), and records are sealed with it; run \
-                 `{import}` with a file that `keys export` wrote at another node"
+                 `{import}`, or import an export from another node"
             ),
             KeyMismatch::Different { epoch, expected, actual } => format!(
                 "node {node} holds another sealing key of epoch {epoch} ({actual}) than the cluster ({expected}); remove \

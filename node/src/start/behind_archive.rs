@@ -304,7 +304,7 @@ fn explain(context: &StartContext<'_>, missing: &MissingWrites) -> String {
          namingo-admin cluster recover --from {dir} --config NEW_FILE\n\
          3. If a copy made the writes and this is the original, stop the copy, and run:\n     \
          namingo-admin backup continue-here\n\
-         NEW_FILE is a copy of {config} in the same folder, with another data_dir. KEY_FILE is what `keys export` wrote.\n\
+         NEW_FILE is a copy of {config} in the same folder, with another data_dir. KEY_FILE is the recovery key.\n\
          If this machine is the copy, stop it. The manual has the steps under \"A single server waits\" in \
          how-to/disaster-recovery.md.\n",
         history.index

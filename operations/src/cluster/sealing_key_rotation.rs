@@ -7,7 +7,10 @@ use crate::{
 use clap::Args;
 use registry::{
     Command,
-    crypto::keys::{self, EpochStage, KeyEpoch, KeyFingerprint},
+    crypto::{
+        keys::{self, EpochStage, KeyEpoch, KeyFingerprint},
+        recovery_key::{self, RecoveryKey, RecoveryKeySet},
+    },
     engine::tables::{CONTACT, DOMAIN, KEY_EPOCH, REGISTRAR, USER},
     key_rotation::{KeyActivate, KeyPropose, KeyRetire},
     types::authinfo::AuthInfo,
@@ -39,6 +42,12 @@ pub struct KeysView {
     pub epochs: Vec<EpochView>,
     /// Voters and standbys that did not report their keys, and why.
     pub silent: Vec<UnreachableNode>,
+    /// The public half of the recovery key, in hexadecimal digits.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub recovery_key: Option<String>,
+    /// Whether the registry has no recovery key, although its feature level allows one.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub needs_recovery_key: bool,
 }
 
 words! {
@@ -85,18 +94,27 @@ pub struct UnreachableNode {
     pub why: String,
 }
 
-/// Generates a new secret, distributes it to every voter and standby, and seals with it from then on.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+/// Generates a new secret, saves it beside the backups, distributes it to every voter and standby, and seals with it from
+/// then on.
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct RotateKey {}
+pub struct RotateKey {
+    /// Don't wait until the backup location has the new key, for example after a break-in
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[arg(long)]
+    pub now: bool,
+}
 
 impl Workflow for RotateKey {
-    /// Proposes the epoch, distributes its secret, and only then makes it current. So every node has the secret before
-    /// anything is sealed with it.
+    /// Proposes the epoch, distributes its secret, and only then makes it current. So every node and the backups have the
+    /// secret before anything is sealed with it.
     async fn execute(self, context: &Context) -> Result<KeyRotated, ApiError> {
         let (epoch, proposed) = next_epoch(&context.view().await?)?;
         let control = &context.services().control;
+        // If the backups can't take a key, this first try fails before a new one is on the disk.
+        self.back_up_keys(context).await?;
         let fingerprint = control.generate_key(epoch, proposed).await.map_err(not_rotated)?;
+        self.back_up_keys(context).await?;
         if proposed != Some(fingerprint) {
             context.write(Command::KeyPropose(KeyPropose { epoch, fingerprint })).await?;
         }
@@ -104,6 +122,20 @@ impl Workflow for RotateKey {
         nodes.sort_unstable();
         let svtrid = context.write(Command::KeyActivate(KeyActivate { epoch, fingerprint })).await?.svtrid;
         Ok(KeyRotated { epoch, fingerprint: fingerprint.to_string(), nodes, svtrid: svtrid.to_string() })
+    }
+}
+
+impl RotateKey {
+    async fn back_up_keys(&self, context: &Context) -> Result<(), ApiError> {
+        if self.now {
+            return Ok(());
+        }
+        let recovery_key = recovery_key::current(&context.view().await?)?;
+        context.services().control.back_up_keys(recovery_key).await.map_err(|error| {
+            let message =
+                format!("the key was not replaced, because later backups couldn't be restored: {error}");
+            ApiError::new(ApiErrorKind::Refused, "key_not_backed_up", message)
+        })
     }
 }
 
@@ -144,6 +176,30 @@ impl Mutation for RetireKey {
     }
 }
 
+/// Sets the recovery key. The nodes encrypt the sealing keys to it, and save them beside the backups.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct SetRecoveryKey {
+    /// An X25519 public key, as 64 hexadecimal digits.
+    pub public_key: String,
+    /// Without this, the request is refused if the registry has a recovery key.
+    #[serde(default)]
+    pub replace: bool,
+}
+
+impl Mutation for SetRecoveryKey {
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        let invalid = || ApiError::bad_request("public_key", "a public key has 64 hexadecimal digits");
+        let key = RecoveryKey::parse(&self.public_key).ok_or_else(invalid)?;
+        let set = if self.replace {
+            RecoveryKeySet::next(&context.view().await?, key)?
+        } else {
+            RecoveryKeySet::first(key)
+        };
+        Ok(Prepared::new(Command::RecoveryKeySet(set)))
+    }
+}
+
 fn not_rotated(error: impl fmt::Display) -> ApiError {
     ApiError::new(ApiErrorKind::Unavailable, "key_not_distributed", error.to_string())
 }
@@ -173,6 +229,8 @@ fn overview(view: &View, by_node: &BTreeMap<u64, NodeKeys>) -> Result<KeysView, 
         current: keys::current(view)?,
         silent: silent.collect(),
         epochs: epochs.into_values().collect(),
+        recovery_key: recovery_key::current(view)?.map(|key| key.to_string()),
+        needs_recovery_key: recovery_key::is_missing(view)?,
     })
 }
 

@@ -47,6 +47,7 @@ words! {
         ApprovalSettings = "approval settings",
         Branding = "branding",
         SealingKey = "encryption key",
+        RecoveryKey = "recovery key",
         Finding = "finding",
         Maintenance = "maintenance",
         Seller = "invoice details",

@@ -118,6 +118,9 @@ fn of_settings(command: &Command) -> Vec<RecordDiff> {
         Command::KeyRetire(it) => {
             record(ComparedKind::SealingKey, it.epoch, vec![Field::time("retirement", it.at)])
         }
+        Command::RecoveryKeySet(it) => {
+            created(ComparedKind::RecoveryKey, it.number, vec![Field::text("public key", it.key)])
+        }
         Command::DestinationSet(it) => {
             let name = format!("{} (.{})", it.channel, it.tld);
             record(ComparedKind::Destination, name, duties::endpoint(&it.endpoint, it.channel))

@@ -8,7 +8,9 @@ use super::{
 use registry::{
     auth::approval::ApprovalSettings,
     crypto::keys::{EpochStage, KeyEpoch},
-    engine::tables::{ACCEPTED_FINDING, APPROVAL_SETTINGS, BRANDING, KEY_EPOCH, MAINTENANCE, REPOSITORY},
+    engine::tables::{
+        ACCEPTED_FINDING, APPROVAL_SETTINGS, BRANDING, KEY_EPOCH, MAINTENANCE, RECOVERY_KEY, REPOSITORY,
+    },
     notices::{Impact, MaintenancePlan},
     registrar::WriteBudget,
     repository::{Repository, RepositorySettings},
@@ -31,6 +33,9 @@ pub(super) fn compare(all: &mut Collector<'_>) -> Result<(), StorageError> {
     }
     for row in all.rows.of(&KEY_EPOCH)? {
         all.record(ComparedKind::SealingKey, row.key, &row, key_epoch)?;
+    }
+    for row in all.rows.of(&RECOVERY_KEY)? {
+        all.record(ComparedKind::RecoveryKey, row.key, &row, |key| Ok(vec![Field::text("public key", key)]))?;
     }
     for row in all.rows.of(&ACCEPTED_FINDING)? {
         all.setting(ComparedKind::Finding, &row.key, &row, |it| {

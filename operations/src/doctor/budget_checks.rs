@@ -1,18 +1,16 @@
-//! Checks that registrars have a write budget, and names those that stay at its limit.
+//! Names the registrars that stay at the limit of their write budget.
 
 use super::{DoctorCheck, DoctorFinding, finding::comma_separated};
 use crate::ClusterLoad;
-use registry::registrar::{self, WriteBudget};
+use registry::registrar;
 use storage::{StorageError, View};
 
 const CHECK: DoctorCheck = DoctorCheck::WriteBudget;
-/// An edge on 2 Mbit/s keeps up with six registrars at this rate.
-const ADVISED_PER_SECOND: u32 = 20;
 /// The alert waits another 30 minutes, so a nightly batch of renewals doesn't raise it.
 const THROTTLED_MAX_S: u64 = 120;
 
 pub(super) fn check(view: &View, load: &ClusterLoad) -> Result<Vec<DoctorFinding>, StorageError> {
-    let mut found = Vec::from_iter(missing_default(view)?);
+    let mut found = Vec::new();
     for (id, load) in &load.registrars {
         if load.throttled_for_s >= THROTTLED_MAX_S {
             found.push(at_limit(&registrar::handle_of(view, *id)?));
@@ -25,17 +23,6 @@ pub(super) fn check(view: &View, load: &ClusterLoad) -> Result<Vec<DoctorFinding
         found.push(CHECK.unknown("unreported", message).with_step("Run the checks again when they answer."));
     }
     Ok(found)
-}
-
-fn missing_default(view: &View) -> Result<Option<DoctorFinding>, StorageError> {
-    if WriteBudget::of_repository(view)?.is_limited() {
-        return Ok(None);
-    }
-
-    let message = "No default write budget is set, so one registrar's program can delay all others.";
-    let command =
-        format!("namingo-admin registrar write-budget --max-writes-per-second {ADVISED_PER_SECOND}");
-    Ok(Some(CHECK.warning("", message).with_step("Tell your registrars, and set one.").with_command(command)))
 }
 
 fn at_limit(handle: &str) -> DoctorFinding {

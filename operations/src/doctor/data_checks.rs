@@ -2,12 +2,13 @@
 
 use super::{
     BackupObservation,
-    DoctorCheck::{Backup, Escrow, Imports, Integrity},
+    DoctorCheck::{Backup, Escrow, Imports, Integrity, RecoveryKey},
     DoctorFinding, FindingStatus, Observations, Probe,
     finding::node_subject,
 };
 use registry::{
     HOUR_MS, Timestamp,
+    crypto::recovery_key,
     duties::{self, Channel, DeliveryKind, DutyStatus},
     import::{self, Import, ImportStep},
     tld,
@@ -30,6 +31,7 @@ pub(super) fn check(view: &View, seen: &Observations) -> Result<Vec<DoctorFindin
     let mut found =
         [imports(view)?, backups(seen, state_time(view)), escrow(view)?, super::tmch_check::check(view)?]
             .concat();
+    found.extend(recovery_key(view, seen)?);
     found.extend(integrity(seen));
     Ok(found)
 }
@@ -140,10 +142,43 @@ fn backups(seen: &Observations, now: Timestamp) -> Vec<DoctorFinding> {
             ),
         });
     }
+    found.extend(local_backups(seen));
     found.extend(rival(seen));
     found.extend(damaged_backup(seen));
     found.extend(deleted_backups(seen));
     found
+}
+
+fn local_backups(seen: &Observations) -> Option<DoctorFinding> {
+    if !seen.nodes.values().any(|node| node.has_local_backups) {
+        return None;
+    }
+    let message = "The backups are on the same file system as a node's data, so one lost disk takes both.";
+    let step = "Mount another machine's storage there, or use a bucket. If something copies the folder elsewhere all \
+                the time, run `namingo-admin doctor accept backup:same-disk --reason TEXT`.";
+    Some(Backup.failure("same-disk", message).with_step(step))
+}
+
+fn recovery_key(view: &View, seen: &Observations) -> Result<Vec<DoctorFinding>, StorageError> {
+    let mut found = Vec::new();
+    // The key is good for nothing else.
+    if seen.nodes.values().all(|node| node.backup.is_none()) {
+        return Ok(found);
+    }
+
+    if recovery_key::is_missing(view)? {
+        let message = "The registry has no recovery key, so a restore depends on an export of the keys.";
+        let finding =
+            RecoveryKey.failure("", message).with_step("Create one, and move its file to offline storage.");
+        found.push(finding.with_command("namingo-admin keys export recovery.keys"));
+    }
+    for (id, node) in &seen.nodes {
+        let Some(file) = &node.recovery_key_file else { continue };
+        let message = format!("The recovery key is on the machine of node {id}, and would be lost with it.");
+        let step = format!("Move {file} to offline storage. Without it, nobody can restore a backup.");
+        found.push(RecoveryKey.failure(&node_subject(*id), message).with_step(step));
+    }
+    Ok(found)
 }
 
 /// What the voters have seen, by node.

@@ -40,6 +40,7 @@ checks! {
     Integrity "integrity" "data" "The last data check found all links, indexes, counters and deadlines right.",
     Retention "retention" "data" "Unused contacts and hosts have a retention period, or need none yet.",
     Backup "backup" "data" "Every voter has verified a recent backup, and the archived log from there up to now.",
+    RecoveryKey "recovery-key" "data" "Backups need no export of the keys, and no node's data directory has the recovery key.",
     Escrow "escrow" "data" "The escrow agent has a recent deposit of every zone.",
     Tmch "tmch" "data" "No launch lacks a fresh trademark list, or is late with its reports.",
     Serials "serials" "dns" "All zones are published, and their name servers are up to date.",
@@ -67,7 +68,7 @@ checks! {
     Account "account" "users" "Every registrar has funds or credit for the TLDs with prices.",
     Login "login" "users" "Every registrar has logged in.",
     Poll "poll" "users" "Every registrar reads its poll messages.",
-    WriteBudget "write-budget" "users" "Registrars have a write budget, and none stays at its limit.",
+    WriteBudget "write-budget" "users" "No registrar stays at the limit of its write budget.",
 }
 
 impl DoctorCheck {

@@ -25,6 +25,7 @@ will-host-create = Host { $name } anlegen
 will-host-delete = Host { $name } löschen
 will-host-update = Host { $name } ändern
 will-import-begin = Import in { $name } starten
+will-recovery-key-set = Wiederherstellungsschlüssel festlegen
 will-key-retire = Verschlüsselungsschlüssel außer Betrieb nehmen
 will-label-batch = Reservierte und blockierte Namen von .{ $name } ändern
 will-mark-name = { $name } von der Registrierung ausnehmen

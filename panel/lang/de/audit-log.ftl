@@ -163,6 +163,7 @@ did-clock-advance = Testuhr vorgestellt
 did-hold = Ausgehende Jobs nach Wiederherstellung angehalten oder fortgesetzt
 did-numbers-skip = Nächste Nummer eines Nummernkreises erhöht
 did-key-activate = Schlüssel aktiviert
+did-recovery-key-set = Wiederherstellungsschlüssel festgelegt
 did-key-propose = Neuer Schlüssel angekündigt
 did-key-retire = Stilllegung eines Schlüssels angekündigt
 did-key-retired = Schlüssel stillgelegt

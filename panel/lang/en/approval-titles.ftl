@@ -25,6 +25,7 @@ will-host-create = Create the host { $name }
 will-host-delete = Delete the host { $name }
 will-host-update = Change the host { $name }
 will-import-begin = Start an import into { $name }
+will-recovery-key-set = Set the recovery key
 will-key-retire = Retire an encryption key
 will-label-batch = Change the reserved and blocked names of .{ $name }
 will-mark-name = Withhold { $name } from registration

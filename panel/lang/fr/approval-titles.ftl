@@ -25,6 +25,7 @@ will-host-create = Créer l’hôte { $name }
 will-host-delete = Supprimer l’hôte { $name }
 will-host-update = Modifier l’hôte { $name }
 will-import-begin = Lancer un import dans { $name }
+will-recovery-key-set = Définir la clé de récupération
 will-key-retire = Retirer une clé de chiffrement
 will-label-batch = Modifier les noms réservés et bloqués de .{ $name }
 will-mark-name = Soustraire { $name } à l’enregistrement

@@ -163,6 +163,7 @@ did-clock-advance = Horloge de test avancée
 did-hold = Tâches sortantes suspendues ou reprises après restauration
 did-numbers-skip = Prochain numéro d’une série augmenté
 did-key-activate = Clé de chiffrement activée
+did-recovery-key-set = Clé de récupération définie
 did-key-propose = Clé de chiffrement proposée
 did-key-retire = Retrait d’une clé de chiffrement annoncé
 did-key-retired = Clé de chiffrement retirée

@@ -25,6 +25,7 @@ will-host-create = Host { $name } aanmaken
 will-host-delete = Host { $name } verwijderen
 will-host-update = Host { $name } wijzigen
 will-import-begin = Import in { $name } starten
+will-recovery-key-set = Herstelsleutel instellen
 will-key-retire = Encryptiesleutel buiten gebruik stellen
 will-label-batch = Gereserveerde en geblokkeerde namen van .{ $name } wijzigen
 will-mark-name = { $name } uitsluiten van registratie

@@ -163,6 +163,7 @@ did-clock-advance = Testklok vooruitgezet
 did-hold = Uitgaande taken na herstel gepauzeerd of hervat
 did-numbers-skip = Volgend nummer van een reeks verhoogd
 did-key-activate = Encryptiesleutel geactiveerd
+did-recovery-key-set = Herstelsleutel ingesteld
 did-key-propose = Encryptiesleutel aangekondigd
 did-key-retire = Intrekking van encryptiesleutel aangekondigd
 did-key-retired = Encryptiesleutel ingetrokken

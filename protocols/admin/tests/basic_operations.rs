@@ -387,15 +387,15 @@ async fn shows_the_cluster_and_transfers_leadership() {
 #[tokio::test]
 async fn keys_are_listed_rotated_and_retired() {
     let node = Node::start().await;
-    let early = api_error(node.client.call(&operations::RotateKey {}).await);
+    let early = api_error(node.client.call(&operations::RotateKey::default()).await);
     assert_eq!((early.kind, early.reason.as_str()), (ApiErrorKind::Unavailable, "no_key_epoch"));
     let run =
         |seq, command| node.backend.run(command, Actor::System, SvTrid { node: 7, boot: 7, seq }).unwrap();
     run(1, Command::KeyPropose(KeyPropose { epoch: 1, fingerprint: secret_of(1) }));
     run(2, Command::KeyActivate(KeyActivate { epoch: 1, fingerprint: secret_of(1) }));
-    let rotated = node.client.call(&operations::RotateKey {}).await.unwrap();
+    let rotated = node.client.call(&operations::RotateKey::default()).await.unwrap();
     assert_eq!((rotated.epoch, rotated.nodes.as_slice()), (2, [1, 2].as_slice()));
-    let broken = api_error(node.client.call(&operations::RotateKey {}).await);
+    let broken = api_error(node.client.call(&operations::RotateKey::default()).await);
     assert_eq!(broken.reason, "key_not_distributed");
     let at = operations::DateTime(node.now().plus_ms(1000));
     node.client.call(&operations::RetireKey { epoch: 1, at: Some(at), now: false }).await.unwrap();

@@ -73,6 +73,7 @@ fn requests(route: &str, fixture: &Fixture) -> Vec<Value> {
         "tld/create" => vec![json!({"model": "minimum"})],
         "tld/apply" => vec![json!({"file": POLICY, "plan": fixture.plan})],
         "tld/mark" | "tld/unmark" => vec![json!({"name": "example", "kind": "blocked", "labels": ["nic"]})],
+        "keys/set-recovery-key" => vec![json!({"public_key": digest})],
         "keys/retire" => vec![json!({"now": true})],
         "registrar/create" | "registrar/set-password" => vec![json!({"password": "alpha-secret"})],
         "registrar/onboard" => vec![json!({"handle": "delta", "name": "Delta", "password": "alpha-secret"})],

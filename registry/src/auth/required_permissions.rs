@@ -153,6 +153,7 @@ pub fn required_permission(command: &Command, by: &Actor) -> Option<Permission> 
         | Command::KeyRetire(_)
         | Command::AuthInfoUnset(_)
         | Command::KeyRetired(_)
+        | Command::RecoveryKeySet(_)
         | Command::LinksResend(_)
         | Command::NodeAllocate(_)
         | Command::NodeCertify(_)

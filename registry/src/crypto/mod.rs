@@ -3,5 +3,6 @@
 pub mod document;
 pub mod keys;
 pub mod password_hash;
+pub mod recovery_key;
 pub mod seal;
 pub mod sealed_values;

@@ -504,6 +504,8 @@ commands! {
         approval never, locks unrelated, loss privacy, resend no, step_up never;
     AccountClose(billing::AccountClose) "account_close" since 9, family Other,
         approval never, locks unrelated, loss money, resend no, step_up never;
+    RecoveryKeySet(crate::crypto::recovery_key::RecoveryKeySet) "recovery_key_set" since 10, family Other,
+        approval always, locks unrelated, loss setting, resend no, step_up never;
 }
 
 impl Command {

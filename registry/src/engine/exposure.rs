@@ -64,7 +64,8 @@ words! {
             "Who did what and when, the old values, and the reasons that staff gave, also for viewing personal \
              data.",
         Cluster = "the cluster" =>
-            "Nodes, the fingerprints of certificates and keys, drills, and accepted findings.",
+            "Nodes, the fingerprints of certificates and keys, the recovery key's public half, drills, and accepted \
+             findings.",
         Ciphertext = "sealed values" =>
             "Only their length, and what they belong to.",
     }

@@ -199,6 +199,7 @@ declare! {
         .link("url", &SEALED_VALUE, |_, it| list(it.sealed_url.map(document::key)))
         .advice(ADD_ENDPOINT);
     KEY_EPOCH reveals Cluster: none();
+    RECOVERY_KEY reveals Cluster: none();
     NODE reveals Cluster: none();
     RESTORE_REPORT reveals Ciphertext:
         link("domain", &DOMAIN, |name, _| vec![name.clone()]).repair_by_removal(Stage::Link);

@@ -130,6 +130,9 @@ pub const API_REFUSED: Index<RegistrarId> = Index::new(186, "api_refused");
 pub const WEBHOOK: Table<(RegistrarId, u64), crate::webhook::Webhook> = Table::new(187, "webhook");
 /// Epochs of the sealing keys, by number; no secrets.
 pub const KEY_EPOCH: Table<u32, KeyEpoch> = Table::new(24, "key_epoch").cached();
+/// The public halves of the recovery keys, by number. The last one is in use.
+pub const RECOVERY_KEY: Table<u32, crate::crypto::recovery_key::RecoveryKey> =
+    Table::new(250, "recovery_key");
 /// Nodes that were allocated or removed, by number. Rows stay for ever.
 pub const NODE: Table<u64, Node> = Table::new(25, "node");
 /// Domain → the report of its last restore, sealed.

@@ -10,7 +10,6 @@ use serde::{Deserialize, Serialize};
 use std::fmt;
 use storage::{Read, StorageError};
 
-const PER_SECOND_MAX: u32 = 100_000;
 const BURST_MAX: u32 = 10_000_000;
 /// Unless staff choose a burst, it has the writes of this many seconds.
 const BURST_DEFAULT_S: u32 = 25;
@@ -28,6 +27,7 @@ impl WriteBudget {
     /// A write that would have to wait longer is refused. An outcome is remembered for longer, so a repeated command is
     /// still recognized after its wait.
     pub const WAIT_MAX_S: u32 = 120;
+    pub const PER_SECOND_MAX: u32 = 100_000;
 
     pub fn new(per_second: u32, burst: Option<u32>) -> WriteBudget {
         WriteBudget { per_second, burst: burst.unwrap_or(per_second.saturating_mul(BURST_DEFAULT_S)) }
@@ -58,8 +58,11 @@ impl WriteBudget {
 
     /// The field that is out of range, and its range.
     pub(crate) fn invalid_field(self) -> Option<(&'static str, String)> {
-        if self.per_second > PER_SECOND_MAX {
-            return Some(("max_writes_per_second", format!("1 to {PER_SECOND_MAX}, or 0 for no limit")));
+        if self.per_second > WriteBudget::PER_SECOND_MAX {
+            return Some((
+                "max_writes_per_second",
+                format!("1 to {}, or 0 for no limit", WriteBudget::PER_SECOND_MAX),
+            ));
         }
         if self.is_limited() && !(1..=BURST_MAX).contains(&self.burst) {
             return Some(("write_burst", format!("1 to {BURST_MAX}")));

@@ -388,6 +388,7 @@ pinned! { commands Command {
     WrongCodeRecord = crate::auth::sign_in::wrong_code("ada"),
     DisclosureEnter = disclosure::letter("a.test", "crime", T),
     AccountClose = crate::billing::closed_accounts::close("alpha", "EUR"),
+    RecoveryKeySet = crate::key_rotation::set_recovery_key(1, 1),
 } }
 
 pinned! { number_series NumberSeries {

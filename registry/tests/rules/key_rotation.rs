@@ -2,11 +2,12 @@
 
 use crate::{fixture::*, zone::publication};
 use registry::{
-    Actor, Command, ContactId, DomainName, Outcome, Timestamp,
+    Actor, Command, ContactId, DomainName, Outcome, Refusal, Timestamp,
     contact::{self, ContactCreate},
     crypto::{
         keys::{self, EpochStage, KeyFingerprint},
         password_hash as passwords,
+        recovery_key::{self, RecoveryKey, RecoveryKeySet},
         seal::{Keys, NONCE_BYTES, SECRET_LEN, SealContext},
     },
     domain::DomainCreate,
@@ -50,6 +51,10 @@ pub fn unset_authinfo(epoch: u32, domains: &[&str], contacts: &[ContactId]) -> C
 
 pub fn retired(epoch: u32) -> Command {
     Command::KeyRetired(KeyRetired { epoch })
+}
+
+pub fn set_recovery_key(number: u32, byte: u8) -> Command {
+    Command::RecoveryKeySet(RecoveryKeySet { number, key: RecoveryKey([byte; 32]) })
 }
 
 /// The keys of both epochs. The second is current.
@@ -201,4 +206,22 @@ fn ended_epoch_unsets_authinfo_and_accepts_no_data() {
         fixture.run(&ALPHA, with("too-late.example", secret(&old, "2fooBAR-2fooBAR-2fooBAR"))),
         Outcome::Superseded
     );
+}
+
+#[test]
+fn a_recovery_key_replaces_only_the_one_before_it_and_never_returns() {
+    let fixture = Fixture::new();
+    let current = || recovery_key::current(&fixture.view()).unwrap();
+    let is_refused =
+        |command| matches!(fixture.run(&Actor::System, command), Outcome::Refused(Refusal::Exists { .. }));
+    assert!(recovery_key::is_missing(&fixture.view()).unwrap());
+
+    fixture.operate(set_recovery_key(1, 1));
+    assert!(is_refused(set_recovery_key(1, 2)));
+    assert_eq!(current(), Some(RecoveryKey([1; 32])));
+
+    fixture.operate(set_recovery_key(2, 2));
+    assert!(is_refused(set_recovery_key(3, 1)));
+    assert_eq!(current(), Some(RecoveryKey([2; 32])));
+    assert!(!recovery_key::is_missing(&fixture.view()).unwrap());
 }

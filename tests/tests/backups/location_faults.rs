@@ -98,7 +98,6 @@ impl Server {
             deployment.shell("ls data/backup/*/history/state/*/backup.json").0,
             "there is no first backup"
         );
-        deployment.run(&format!("{ADMIN} keys export namingo.keys"));
         deployment
             .run(&format!("{ADMIN} domain create kept.example --registrar alpha; {ADMIN} backup create"));
         deployment.kill(1);
@@ -192,7 +191,7 @@ fn play(behaviour: Behaviour) -> [String; 7] {
     let verify = server.run("namingo-admin backup verify");
     let restore = server.run(&format!(
         "sed 's|data/cluster|data/new|' cluster.toml > new.toml; \
-         namingo-admin backup restore --from {LOCATION} --keys namingo.keys --config new.toml --dry-run"
+         namingo-admin backup restore --from {LOCATION} --keys recovery.keys --config new.toml --dry-run"
     ));
     let prune = server.run("namingo-admin backup prune --keep-days 0");
 

@@ -15,6 +15,7 @@ mod lost_files;
 mod many_backups;
 mod old_site;
 mod rebuild;
+mod recovery_key;
 mod s3;
 mod slow_store;
 mod start_in_the_future;
@@ -37,12 +38,13 @@ const ADMIN: &str = "namingo-admin --data-dir data/cluster";
 fn backup_findings(deployment: &Deployment, admin: &str) -> String {
     let (_, output) = deployment.shell(&format!("{admin} doctor --json"));
     let Ok(report) = serde_json::from_str::<operations::DoctorReport>(&output) else { return output };
-    let findings = report.findings.into_iter().filter(|finding| finding.check == "backup");
-    let lines = findings.map(|finding| {
+    // A test has only one disk.
+    let findings = report.findings.into_iter().filter(|it| it.check == "backup" && it.subject != "same-disk");
+    let lines = Vec::from_iter(findings.map(|finding| {
         let step = finding.step.as_deref().unwrap_or_default();
         format!("{} {}: {} {step}", finding.state(), finding.id, finding.message)
-    });
-    Vec::from_iter(lines).join("\n")
+    }));
+    if lines.is_empty() { "ok backup: but for the disk".to_owned() } else { lines.join("\n") }
 }
 
 fn wait_for_finding(deployment: &Deployment, admin: &str, words: &str) {

@@ -7,7 +7,7 @@ use tests::{test_cluster::http, wait_until};
 
 const NEW_ADMIN: &str = "namingo-admin --data-dir data/new";
 const DRY_RUN: &str = "sed 's|data/cluster|data/trial|' cluster.toml > trial.toml; \
-    namingo-admin backup restore --from data/backup --keys namingo.keys --config trial.toml --dry-run";
+    namingo-admin backup restore --from data/backup --keys recovery.keys --config trial.toml --dry-run";
 const VOTERS: [u64; 3] = [1, 2, 3];
 
 fn assert_waits(deployment: &Deployment, id: u64) {
@@ -27,12 +27,12 @@ fn restart_all(deployment: &mut Deployment) {
 
 /// Returns the ID and the node of the successor, which has sold a name.
 fn replace(deployment: &mut Deployment) -> (String, u64) {
-    deployment.run(&format!("{ADMIN} keys export namingo.keys; {ADMIN} backup create"));
+    deployment.run(&format!("{ADMIN} backup create"));
     VOTERS.into_iter().for_each(|id| deployment.kill(id));
 
     let restored = deployment.json(
         "sed -e 's|data/cluster|data/new|' -e 's|127.0.0.1|127.0.0.2|' -e '/^.node.2/,$d' cluster.toml > new.toml; \
-         namingo-admin backup restore --from data/backup --keys namingo.keys --config new.toml",
+         namingo-admin backup restore --from data/backup --keys recovery.keys --config new.toml",
     );
     let node = restored["first_node"].as_u64().unwrap();
     deployment.spawn("new.toml", node);

@@ -39,7 +39,7 @@ fn a_single_voter_asks_after_a_gap_and_a_restore_leads_back() {
     }
     let mut deployment = Deployment::bootstrap_single_voter();
     let status = format!("{ADMIN} cluster status");
-    deployment.run(&format!("{ADMIN} keys export namingo.keys && {ADMIN} backup create"));
+    deployment.run(&format!("{ADMIN} backup create"));
 
     // Unconfirmed, the wrong clock leaves no trace: with the right one, writes work at once.
     restart(&mut deployment, "+25d");
@@ -72,5 +72,5 @@ fn a_single_voter_asks_after_a_gap_and_a_restore_leads_back() {
     for label in ["weekend", "future"] {
         deployment.run(&format!("{restored} domain create {label}.example --registrar alpha"));
     }
-    deployment.run("namingo-admin backup verify --from data/backup-present --keys namingo.keys");
+    deployment.run("namingo-admin backup verify --from data/backup-present --keys recovery.keys");
 }

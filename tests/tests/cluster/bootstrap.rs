@@ -93,9 +93,9 @@ impl Machines {
         let [voter, standby, edge] = [1, 2, 3].map(|machine| self.ip(machine));
         let line = format!(
             "admin init --tld xx --service-domain nic.xx --voter {voter} --standby {standby} --edge {edge} \
-             --node-data-dir data --resolver {voter}:7054 --mail {voter}:7025 --mail-user registry {more}"
+             --node-data-dir data --resolver {voter}:7054 --mail {voter}:7025 --mail-user registry --no-backup {more}"
         );
-        self.run("a", &line, 0, "cluster invite --init");
+        self.run("a", &line, 0, "cluster invite --init --no-backup");
         fs::write(self.path("a/mail.password"), "secret\n").unwrap();
         self.use_high_ports();
     }
@@ -149,7 +149,7 @@ fn nodes_of_every_role_and_a_replacement_join() {
     machines.run("a", "node check", 0, "choose a node with --id");
 
     // The voter is on the authority's machine.
-    let mut invitation = machines.invite("--init");
+    let mut invitation = machines.invite("--init --no-backup");
     machines.token(2);
     let unused_key = machines.read("a/data/node-2/node.key");
     let [_voter, _standby, edge] =
@@ -197,7 +197,7 @@ fn nodes_of_every_role_and_a_replacement_join() {
 fn the_policies_and_their_examples_apply(machines: &Machines) {
     machines.run(
         "a",
-        "admin init --gtld --tld shop --service-domain example.net --voter 192.0.2.1 --output gtld",
+        "admin init --gtld --tld shop --service-domain example.net --voter 192.0.2.1 --output gtld --no-backup",
         0,
         "",
     );
@@ -272,6 +272,8 @@ fn one_server_starts_with_one_command_and_grows_by_invitations() {
         machines.path("a/policies/xx.toml").exists() && !machines.path("a/policies/cluster.toml").exists()
     );
     machines.run("a", "admin keys list --json", 0, "\"active\"");
+    assert!(machines.read("log").contains("data/recovery.keys, to offline storage"));
+    machines.run("a", "admin registrar write-budget", 0, "20/s");
     machines.run("a", "admin registrar onboard alpha", 1, "give it with --name");
 
     let invite = format!("admin cluster invite {second}");
@@ -347,7 +349,7 @@ fn init_takes_a_host_name() {
     let machines = Machines::new();
     machines.run(
         "a",
-        "admin init --tld xx --service-domain nic.test --voter localhost",
+        "admin init --tld xx --service-domain nic.test --voter localhost --no-backup",
         0,
         "epp.nic.test localhost",
     );
@@ -360,7 +362,7 @@ fn init_takes_a_host_name() {
     // Loopback is no glue.
     machines.run(
         "b",
-        "admin init --tld xx --service-domain nic.xx --voter localhost",
+        "admin init --tld xx --service-domain nic.xx --voter localhost --no-backup",
         2,
         "needs its address",
     );
@@ -373,12 +375,12 @@ fn a_token_is_for_one_node_role_and_authority_and_works_once_until_it_expires() 
     let join = |machine: &str, token: &JoinToken, status, expected: &str| {
         machines.run(machine, &format!("node join {}", token.encode()), status, expected)
     };
-    assert_eq!(machines.invite("--init --expires-in-s 1").wait().unwrap().code(), Some(1));
+    assert_eq!(machines.invite("--init --no-backup --expires-in-s 1").wait().unwrap().code(), Some(1));
     let expired = machines.token(3);
     join("c", &expired, 1, "has expired");
 
     fs::remove_dir_all(machines.path("tokens")).unwrap();
-    let _invitation = machines.invite("--init");
+    let _invitation = machines.invite("--init --no-backup");
     let token = machines.token(3);
     let _silent = TcpStream::connect(token.address.to_string()).unwrap();
     for other in [
@@ -412,6 +414,8 @@ fn init_refuses_bad_options_and_writes_nothing() {
     let machines = Machines::new();
     let init = "admin init --tld .XX --service-domain nic.xx";
     machines.run("a", init, 2, "--voter");
+    machines.run("a", &format!("{init} --voter 192.0.2.1"), 2, "--no-backup");
+    let init = format!("{init} --no-backup");
     for (more, expected) in [
         ("--voter 192.0.2.2", "1, 3 or 5 voters"),
         ("--edge 192.0.2.1", "given twice"),
@@ -492,7 +496,7 @@ fn small_machines_get_a_memory_limit_and_a_node_that_does_not_fit_says_so() {
     let kept: Vec<&str> = config.lines().filter(|line| !line.starts_with("memory_mib")).collect();
     write("a/cluster.toml", &kept.join("\n"));
 
-    let mut invitation = machines.invite("--init");
+    let mut invitation = machines.invite("--init --no-backup");
     let mut nodes =
         [("a", 1), ("b", 2), ("c", 3)].map(|(machine, node)| machines.join_and_start(machine, node));
     assert!(invitation.wait().unwrap().success(), "{}", machines.read("log"));
@@ -525,12 +529,13 @@ fn init_and_join_leave_nothing_unsynced() {
     let voter = machines.ip(1);
     let init = format!(
         "admin init --tld xx --service-domain nic.xx --voter {voter} --node-data-dir var/data \
-         --resolver {voter}:7054 --mail {voter}:7025 --mail-user registry"
+         --resolver {voter}:7054 --mail {voter}:7025 --mail-user registry --no-backup"
     );
     traced("a", &init);
     fs::write(machines.path("a/mail.password"), "secret\n").unwrap();
     machines.use_high_ports();
-    traced("a", "admin cluster init");
+    machines.run("a", "admin cluster init", 2, "has no [backup]");
+    traced("a", "admin cluster init --no-backup");
 
     let _invitation = machines.invite("1");
     machines.token(1);

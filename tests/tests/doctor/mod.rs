@@ -11,13 +11,26 @@ use tests::test_cluster::TestCluster;
 
 fn doctor(registry: &TestCluster) -> Result<DoctorReport, String> {
     let (passed, output) = registry.try_admin(1, &["doctor", "--json"]);
-    let report: DoctorReport = serde_json::from_str(&output).map_err(|_| output.clone())?;
+    let mut report: DoctorReport = serde_json::from_str(&output).map_err(|_| output.clone())?;
     assert_eq!(passed, report.findings.iter().all(|finding| finding.state() != "failure"), "{output}");
     for finding in &report.findings {
         let has_remedy = finding.step.is_some() || finding.command.is_some();
         assert_eq!(has_remedy, finding.status != FindingStatus::Ok, "{finding:?}");
     }
+    overlook_same_disk(&mut report.findings);
     Ok(report)
+}
+
+/// A test has only one disk. If the backups have no other finding, they count as `ok`.
+fn overlook_same_disk(findings: &mut [DoctorFinding]) {
+    let mut of_backups = Vec::from_iter(findings.iter_mut().filter(|finding| finding.check == "backup"));
+    if let [only] = &mut of_backups[..]
+        && only.subject == "same-disk"
+    {
+        only.id = "backup".into();
+        only.status = FindingStatus::Ok;
+        only.step = None;
+    }
 }
 
 fn line(finding: &DoctorFinding) -> String {

@@ -74,6 +74,7 @@ impl Deployment {
         };
         fs::write(deployment.path("cluster.toml"), text).unwrap();
         let output = deployment.run("namingo-admin cluster init --config cluster.toml");
+        deployment.run("mv data/cluster/recovery.keys .");
         deployment.start_printed(&output);
         // A job registers it, and readiness doesn't wait for that. An earlier backup would list no key.
         wait_until!(
@@ -217,6 +218,13 @@ impl Deployment {
     pub fn kill(&mut self, id: u64) {
         let at = self.nodes.iter().position(|(_, node, _)| *node == id).unwrap();
         self.nodes.remove(at);
+    }
+
+    /// Stops a node with SIGTERM, so that it archives the end of its log.
+    pub fn stop(&mut self, id: u64) {
+        let (_, _, process) = self.nodes.iter().find(|(_, node, _)| *node == id).unwrap();
+        self.run(&format!("kill {}", process.id()));
+        self.wait_stopped(id);
     }
 
     /// Kills a node and deletes its disk.

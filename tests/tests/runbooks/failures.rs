@@ -36,7 +36,6 @@ fn guides_show_what_a_failing_cluster_prints() {
 
 fn go_back_to_an_earlier_second(deployment: &mut Deployment) {
     for command in [
-        "keys export namingo.keys",
         "backup create",
         "domain create phish.example --registrar alpha",
         "registrar api-token create alpha --name shop",

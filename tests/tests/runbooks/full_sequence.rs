@@ -119,7 +119,8 @@ fn runbooks_work_in_sequence_and_lose_no_domain() {
 
     // A moment before both disasters can still be restored.
     deployment.run("sed 's|data/cluster|data/earlier|' cluster.toml > earlier.toml");
-    let restore = "namingo-admin backup restore --from data/backup --keys namingo.keys --config earlier.toml";
+    let restore =
+        "namingo-admin backup restore --from data/backup --keys recovery.keys --config earlier.toml";
     assert_eq!(deployment.json(&format!("{restore} --at {moment} --dry-run"))["digest"], digest);
     assert!(!deployment.path("data/earlier").exists());
     for log in (1..=10).map(|id| fs::read_to_string(deployment.example.log_path(id)).unwrap()) {

@@ -71,7 +71,7 @@ pub enum BackupCommand {
     Verify {
         #[command(flatten)]
         source: BackupSourceArgs,
-        /// What `keys export` wrote; checks that it has every key that a restore needs
+        /// The recovery key, or what `keys export` wrote; checks that a restore gets every key with it
         #[arg(long, value_name = "FILE")]
         keys: Option<PathBuf>,
         /// Check only the newest backup, and the log after it
@@ -97,8 +97,8 @@ pub enum BackupCommand {
     /// resume`. With --at, it lists what is taken back, repeats the revocations, suspensions and erasures among it, and
     /// writes a file of lost events for each registrar.
     #[command(after_long_help = "Examples:\n  \
-        namingo-admin backup restore --from /media/backup --keys namingo.keys --config new.toml\n  \
-        namingo-admin backup restore --from /media/backup --keys namingo.keys --config new.toml \\\n    \
+        namingo-admin backup restore --from /media/backup --keys recovery.keys --config new.toml\n  \
+        namingo-admin backup restore --from /media/backup --keys recovery.keys --config new.toml \\\n    \
         --at 2027-03-01T12:00:00Z")]
     Restore(RestoreBackupArgs),
     /// Record which history or cluster is the registry's, if the backups have several (works without a node).
@@ -142,7 +142,7 @@ pub struct RestoreBackupArgs {
     /// A directory or s3://BUCKET/PREFIX
     #[arg(long, value_name = "LOCATION")]
     from: String,
-    /// What `keys export` wrote
+    /// The recovery key, or what `keys export` wrote
     #[arg(long, value_name = "FILE")]
     keys: PathBuf,
     /// The file of the new cluster
@@ -427,7 +427,7 @@ async fn verify(
     text.extend(checked.missing.iter().flatten().map(|missing| format!("MISSING: {missing}\n")));
     text.extend(checked.warning.iter().map(|warning| format!("WARNING: {warning}\n")));
     if !checked.keys_checked {
-        text.push_str("The sealing keys were not checked; name their file with --keys.\n");
+        text.push_str("To check your copy of the recovery key too, name its file with --keys.\n");
     }
 
     let is_complete = checked.missing.as_ref().is_none_or(Vec::is_empty);
@@ -493,7 +493,7 @@ pub fn render_bootstrap(
 }
 
 /// Opens a backup location, and shows progress while it is used.
-async fn open_location(name: &str, config: &Path) -> Result<BackupLocation, CliError> {
+pub(crate) async fn open_location(name: &str, config: &Path) -> Result<BackupLocation, CliError> {
     match ClusterFile::load(config) {
         Ok(file) => file.install_http_proxy(),
         Err(error) if name.starts_with("s3://") && config.exists() => {

@@ -55,6 +55,8 @@ pub struct InviteArgs {
     /// For a new cluster: run `cluster init` first, unless the certificate authority is here already
     #[arg(long)]
     init: bool,
+    #[arg(long, requires = "init", help = super::NO_BACKUP_HELP)]
+    no_backup: bool,
     #[arg(long, value_name = "FILE", help = CONFIG_HELP)]
     config: Option<PathBuf>,
     /// Where the nodes reach this machine [default: port 7002 of its node's host, or of its address towards them]
@@ -95,11 +97,12 @@ impl InviteArgs {
         let mut file = ClusterFile::load(&path).map_err(failed)?;
         let address = self.address(&file)?;
         if self.init && !paths::ca_dir(&file.data_dir()).exists() {
-            let created = config::init(&file).map_err(failed)?;
+            let created = super::create_cluster(&file, self.no_backup)?;
             output::note(&format!(
-                "Created cluster {} in {}.",
+                "Created cluster {} in {}.\n{}",
                 created.cluster_id,
-                created.data_dir.display()
+                created.data_dir.display(),
+                created.recovery_key_note()
             ));
         }
 
@@ -256,10 +259,7 @@ impl InviteArgs {
                  files with `zone config`, and take {authority} offline."
             )
         } else {
-            format!(
-                "All invited nodes have their files. Start them, and keep {authority} offline.\n\
-                 Only the nodes have the encryption keys now: save them with `keys export` on a voter."
-            )
+            format!("All invited nodes have their files. Start them, and keep {authority} offline.")
         }
     }
 

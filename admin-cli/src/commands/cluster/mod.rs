@@ -3,6 +3,7 @@
 pub(crate) mod clock;
 pub(crate) mod invite;
 pub(crate) mod jobs;
+mod key_files;
 mod known_nodes;
 mod maintenance;
 pub(crate) mod membership;
@@ -19,13 +20,15 @@ use crate::{
     target_node::{CONFIG_HELP, TargetNode},
 };
 use clap::Subcommand;
-use config::ClusterFile;
+use config::{ClusterFile, InitializedCluster};
 use operations::{DrainNode, RemoveNode, TransferLeader, UndrainNode};
 use recover::RecoverArgs;
 use replace_node::ReplaceNodeArgs;
 use serde::Serialize;
 use std::path::PathBuf;
 use upgrade::UpgradeArgs;
+
+const NO_BACKUP_HELP: &str = "Create the cluster although its file has no [backup]";
 
 #[derive(Debug, Subcommand)]
 pub enum ClusterCommand {
@@ -39,6 +42,8 @@ pub enum ClusterCommand {
     Init {
         #[arg(long, value_name = "FILE", help = CONFIG_HELP)]
         config: Option<PathBuf>,
+        #[arg(long, help = NO_BACKUP_HELP)]
+        no_backup: bool,
     },
     /// Add machines: print a token for each, and wait until they have joined.
     ///
@@ -183,7 +188,9 @@ struct InitReport<'a> {
 impl ClusterCommand {
     pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
         match self {
-            ClusterCommand::Init { config } => init(&target.new_cluster_file(config.as_deref())),
+            ClusterCommand::Init { config, no_backup } => {
+                init(&target.new_cluster_file(config.as_deref()), no_backup)
+            }
             ClusterCommand::Status { digest: true, recompute } => {
                 status::compare_digests(target, recompute).await
             }
@@ -216,9 +223,20 @@ pub fn node_name(id: u64, label: Option<&str>) -> String {
     label.map_or_else(|| id.to_string(), |label| format!("{id} {label}"))
 }
 
-fn init(config: &std::path::Path) -> Result<CommandOutput, CliError> {
+/// Creates the files of a new cluster, which has backups unless the user has said otherwise.
+fn create_cluster(file: &ClusterFile, no_backup: bool) -> Result<InitializedCluster, CliError> {
+    if file.backup.is_none() && !no_backup {
+        return Err(CliError::Usage(format!(
+            "{} has no [backup], so a lost disk could lose the registry. Add that section, or give --no-backup",
+            file.path.display()
+        )));
+    }
+    config::init(file).map_err(|e| CliError::Failed(e.to_string()))
+}
+
+fn init(config: &std::path::Path, no_backup: bool) -> Result<CommandOutput, CliError> {
     let file = ClusterFile::load(config).map_err(|e| CliError::Failed(e.to_string()))?;
-    let created = config::init(&file).map_err(|e| CliError::Failed(e.to_string()))?;
+    let created = create_cluster(&file, no_backup)?;
     let json = InitReport {
         cluster_id: &created.cluster_id,
         data_dir: &created.data_dir,

@@ -1,5 +1,6 @@
 //! `namingo-admin keys …`
 
+use super::key_files;
 use crate::{
     output::{
         columns::or_dash,
@@ -9,10 +10,8 @@ use crate::{
     target_node::TargetNode,
 };
 use clap::Subcommand;
-use config::{command_hint, export_keys, import_keys};
-use data_encoding::HEXLOWER;
+use config::command_hint;
 use operations::{EpochStageKind, EpochView, KeysView, ListKeys, RetireKey, RotateKey};
-use serde::Serialize;
 use std::{fmt::Write, path::PathBuf};
 
 #[derive(Debug, Subcommand)]
@@ -29,34 +28,33 @@ pub enum KeysCommand {
         /// The number of the epoch
         epoch: String,
     },
-    /// Write the encryption keys of a node of this machine into a file, as a backup (works without a node).
+    /// Write the encryption keys of a node of this machine into a file (works without a node).
     ///
-    /// Anyone with this file can read every contact. Keep it safe, and away from the backups of the data.
+    /// If the node runs, and the registry has no recovery key, the file gets one. Anyone with this file can read every
+    /// contact. Keep it safe, and away from the backups.
     ///
     /// Without --data-dir or --node, it fails if the service, or a restored copy beside the node, is another registry.
-    #[command(after_long_help = "Example:\n  \
-        namingo-admin --data-dir data --node 1 keys export /media/safe/namingo.keys")]
-    Export {
-        /// A file that does not exist yet; only its owner may read it
-        #[arg(value_name = "FILE")]
-        file: PathBuf,
-    },
-    /// Import exported keys into a node of this machine (works without a node).
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin --data-dir data --node 1 keys export /media/safe/namingo.keys\n  \
+        namingo-admin keys export --new-recovery-key recovery.keys")]
+    Export(key_files::ExportArgs),
+    /// Import keys into a node of this machine (works without a node).
     ///
-    /// A running node loads them automatically. Existing keys are never replaced.
+    /// With the recovery key, they come from the backups. A running node loads them automatically. Existing keys are
+    /// never replaced.
     #[command(after_long_help = "Example:\n  \
-        namingo-admin --data-dir data --node 2 keys import /media/safe/namingo.keys")]
+        namingo-admin --data-dir data --node 2 keys import /media/safe/recovery.keys")]
     Import {
-        /// What `keys export` wrote
+        /// The recovery key, or what `keys export` wrote
         #[arg(value_name = "FILE")]
         file: PathBuf,
     },
     /// Generate a new key, distribute it to every voter and standby, and encrypt with it from then on.
     ///
-    /// Older data is encrypted again in the background. If a node can't be reached, nothing changes: run the same
-    /// command again later.
+    /// The backup location gets the key first, encrypted to the recovery key. Older data is encrypted again in the
+    /// background. If a node or the location can't be reached, nothing changes: run the same command again later.
     #[command(after_long_help = "Example:\n  namingo-admin keys rotate")]
-    Rotate,
+    Rotate(RotateKey),
     /// Announce when an old key will be retired.
     ///
     /// An authInfo can't be moved to a new key. Any authInfo that still uses the old key is unset at the announced
@@ -68,32 +66,18 @@ pub enum KeysCommand {
     Retire(RetireKey),
 }
 
-/// The exported keys, as JSON.
-#[derive(Serialize)]
-struct KeyExportReport {
-    file: PathBuf,
-    epochs: Vec<u32>,
-}
-
-/// The imported keys, as JSON.
-#[derive(Serialize)]
-struct KeyImportReport {
-    added: Vec<u32>,
-    present: Vec<u32>,
-}
-
 impl KeysCommand {
     pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
         match self {
             KeysCommand::List(options) => list(target, &options).await,
             KeysCommand::Show { epoch } => list(target, &ListOptions::only(epoch)).await,
-            KeysCommand::Export { file } => export(target, file),
-            KeysCommand::Import { file } => import(target, &file),
-            KeysCommand::Rotate => {
-                let done = target.client()?.call(&RotateKey {}).await?;
+            KeysCommand::Export(args) => args.run(target).await,
+            KeysCommand::Import { file } => key_files::import(target, &file).await,
+            KeysCommand::Rotate(request) => {
+                let done = target.client()?.call(&request).await?;
                 let text = format!(
                     "new records are encrypted with epoch {} ({}); nodes {} hold its key (svTRID {})\nOlder records are \
-                     re-encrypted in the background: see `namingo-admin keys list`. Export the keys again for your backup.",
+                     re-encrypted in the background: see `namingo-admin keys list`.",
                     done.epoch,
                     done.fingerprint,
                     comma_separated(&done.nodes),
@@ -111,34 +95,7 @@ impl KeysCommand {
     }
 }
 
-fn export(target: &TargetNode, file: PathBuf) -> Result<CommandOutput, CliError> {
-    let dir = target.live_directory()?;
-    let epochs: Vec<_> =
-        export_keys(&dir, &file).map_err(|e| CliError::Failed(e.to_string()))?.into_iter().collect();
-    let mut text = format!("{} holds now:\n", file.display());
-    for (epoch, fingerprint) in &epochs {
-        let _ = writeln!(text, "  epoch {epoch}  {}", HEXLOWER.encode_display(fingerprint));
-    }
-    text.push_str(
-        "Whoever has this file can read every contact: keep it apart from other backups, and safe.",
-    );
-    CommandOutput::new(
-        &KeyExportReport { file, epochs: epochs.into_iter().map(|(epoch, _)| epoch).collect() },
-        text,
-    )
-}
-
-fn import(target: &TargetNode, file: &std::path::Path) -> Result<CommandOutput, CliError> {
-    let (dir, id) = target.directory()?;
-    let done = import_keys(&dir, id, file).map_err(|e| CliError::Failed(e.to_string()))?;
-    let text = match done.added.as_slice() {
-        [] => format!("node {id} holds all of these keys already"),
-        added => format!("node {id} holds the keys of epochs {} now", comma_separated(added)),
-    };
-    CommandOutput::new(&KeyImportReport { added: done.added, present: done.present }, text)
-}
-
-fn comma_separated(numbers: &[impl ToString]) -> String {
+pub(super) fn comma_separated(numbers: &[impl ToString]) -> String {
     match numbers {
         [] => "-".to_owned(),
         some => some.iter().map(ToString::to_string).collect::<Vec<_>>().join(","),
@@ -161,12 +118,15 @@ async fn list(target: &TargetNode, options: &ListOptions) -> Result<CommandOutpu
         "HELD BY",
         "REMARK",
     ];
-    let mut silent = String::new();
+    let mut notes = String::new();
+    if let Some(key) = &view.recovery_key {
+        let _ = writeln!(notes, "The recovery key's public half is {key}.");
+    }
     for node in &view.silent {
-        let _ = writeln!(silent, "node {} did not report its keys: {}", node.id, node.why);
+        let _ = writeln!(notes, "node {} did not report its keys: {}", node.id, node.why);
     }
     let list = options.cut(&mut view.epochs)?.rows(heading, &view.epochs, |it| row(&view, it, options));
-    Ok(list.between("", &silent).output(&view)?.with_success(is_healthy))
+    Ok(list.between("", &notes).output(&view)?.with_success(is_healthy))
 }
 
 fn row(view: &KeysView, e: &EpochView, options: &ListOptions) -> [String; 10] {

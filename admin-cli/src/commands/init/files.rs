@@ -8,6 +8,10 @@ use serde_json::{Value, json};
 use std::{net::SocketAddr, path::Path};
 
 const METRICS_PORT: u16 = 7090;
+/// One registrar's loop then needs weeks to fill a disk, and an edge on 2 Mbit/s keeps up with six of them.
+const WRITES_PER_SECOND: u32 = 20;
+/// An EPP client gets a refusal before its own timeout.
+const WRITE_WAIT_S: u32 = 3;
 const PORTS: [(&str, u16); 2] = [("metrics", METRICS_PORT), ("whois", 43)];
 const PORTS_WITH_KEYS: [(&str, u16); 3] = [("epp", 700), ("dns", 7053), ("panel", 7070)];
 
@@ -28,9 +32,15 @@ impl Setup {
             "panel_url": self.panel_url(),
             "epp_public_address": format!("epp.{domain}:700"),
         });
+        let repository = json!({
+            "name": "main",
+            "roid_suffix": self.roid_suffix(tld),
+            "max_writes_per_second": WRITES_PER_SECOND,
+            "max_wait_seconds": WRITE_WAIT_S,
+        });
         let checks = json!({ "resolver": options.resolver, "allow_networks": options.allow_network });
         let mut draft = section("cluster", &cluster);
-        draft += &section("repository", &json!({ "name": "main", "roid_suffix": self.roid_suffix(tld) }));
+        draft += &section("repository", &repository);
         draft += &section("dns_checks", &checks);
 
         if let Some(place) = &options.backup {

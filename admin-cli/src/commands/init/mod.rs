@@ -4,9 +4,12 @@ mod files;
 mod questions;
 mod start;
 
-use crate::output::result::{CliError, CommandOutput};
+use crate::output::{
+    self,
+    result::{CliError, CommandOutput},
+};
 use clap::Args;
-use config::{ConfiguredRole, Host, command_hint::quote, service_start};
+use config::{ConfiguredRole, Host, command_hint::quote, paths, service_start};
 use registry::DomainName;
 use serde::Serialize;
 use std::{
@@ -19,15 +22,16 @@ use std::{
 /// Write the configuration of a new registry (works without a node).
 ///
 /// Writes cluster.toml, a policy with comments and prometheus.yml, and prints the next commands. At a terminal, it asks
-/// if the TLD, the voters or the service domain are missing. No file is overwritten.
+/// if the TLD, the voters, the service domain or the backups are missing. No file is overwritten.
 #[derive(Debug, Args)]
 #[command(after_long_help = "Examples:\n  \
     namingo-admin init\n  \
-    namingo-admin init --start --tld example --service-domain example.net --voter a.example.net\n  \
-    namingo-admin init --tld example --service-domain example.net --voter 192.0.2.1,192.0.2.2,192.0.2.3")]
+    namingo-admin init --start --tld example --service-domain example.net --voter a.example.net --backup /mnt/backup\n  \
+    namingo-admin init --tld example --service-domain example.net --voter 192.0.2.1,192.0.2.2,192.0.2.3 \\\n    \
+    --backup s3://example-registry/main")]
 pub struct InitArgs {
-    /// Make this machine the only voter: write cluster.toml to /etc/namingo or NAMINGO_CONFIG, create the cluster, and
-    /// start the package's service
+    /// Make this machine the only voter: write cluster.toml to /etc/namingo or NAMINGO_CONFIG, create the cluster and its
+    /// recovery key, and start the package's service
     #[arg(long, conflicts_with_all = ["standby", "edge"])]
     start: bool,
     /// The TLD
@@ -63,6 +67,9 @@ pub struct InitArgs {
     /// Where backups go: s3://BUCKET/PREFIX, or a directory that all voters share
     #[arg(long, value_name = "PLACE")]
     backup: Option<String>,
+    /// Make no backups, for example in a trial. A lost disk then loses the registry
+    #[arg(long, conflicts_with = "backup")]
+    no_backup: bool,
     /// The mail server, with STARTTLS. Put smtps:// before it for TLS from the start, or smtp:// for none
     #[arg(long, value_name = "HOST[:PORT]")]
     mail: Option<String>,
@@ -160,15 +167,22 @@ impl InitArgs {
         let mut files = vec![(config.clone(), setup.cluster_file()?)];
         files.extend(setup.zones().map(|zone| (setup.policy_path(zone), setup.policy(zone))));
         files.push((setup.path("prometheus.yml"), setup.prometheus()));
-        let written = write_all(&files)?;
+        let mut written = write_all(&files)?;
 
+        let mut recovery_key_note = String::new();
         if setup.options.start {
-            let file = start::create_cluster(&config).inspect_err(|_| remove_all(&written))?;
-            start::start_node(&file).await?;
+            let created = start::create_cluster(&config).inspect_err(|_| remove_all(&written))?;
+            written.push(created.data_dir.join(paths::RECOVERY_KEYS));
+            recovery_key_note = format!("{}\n\n", created.recovery_key_note());
+            // The user must hear of the key even if the node doesn't start.
+            start::start_node(&created.data_dir).await.inspect_err(|_| output::note(&recovery_key_note))?;
         }
 
         let list: String = written.iter().map(|path| format!("  {}\n", path.display())).collect();
-        CommandOutput::new(&InitReport { written }, format!("Wrote:\n{list}\n{}", setup.next_steps()))
+        CommandOutput::new(
+            &InitReport { written },
+            format!("Wrote:\n{list}\n{recovery_key_note}{}", setup.next_steps()),
+        )
     }
 }
 
@@ -229,6 +243,10 @@ impl Setup {
             format!("--second-level {zone} is not inside {tld}; write the whole name, such as com.{tld}")
         } else if let Some(NameServer { name, .. }) = options.name_server.iter().find(lacks_glue) {
             format!("--name-server {name} is inside {tld}, so it needs its address: {name}=192.0.2.1")
+        } else if options.backup.is_none() && !options.no_backup {
+            "say where backups go, with --backup s3://BUCKET/PREFIX or a directory on another machine. For a trial \
+             without any, give --no-backup"
+                .to_owned()
         } else {
             return Ok(());
         };
@@ -292,7 +310,6 @@ impl Setup {
                 options.mail_user.is_some() && !options.start,
                 "Put the mail server's password into mail.password, beside cluster.toml.",
             ),
-            (options.backup.is_none(), "There are no backups until cluster.toml has [backup]."),
             (options.mail.is_none(), "No mail is sent until cluster.toml has [mail]."),
             (
                 !self.has_https(ConfiguredRole::Edge),
@@ -309,9 +326,10 @@ impl Setup {
             )
         } else {
             let config = quote(self.config_path());
+            let no_backup = if options.no_backup { " --no-backup" } else { "" };
             format!(
-                "\nCreate the cluster. This prints the command for each machine, and waits for them:\n  \
-                 namingo-admin cluster invite --init --config {config}\n\
+                "\nCreate the cluster and its recovery key. This prints the command for each machine, and waits for them:\n  \
+                 namingo-admin cluster invite --init{no_backup} --config {config}\n\
                  Start the nodes. Read and edit the policy, and then, on a voter's machine:\n"
             )
         };

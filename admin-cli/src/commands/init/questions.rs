@@ -10,7 +10,9 @@ use std::io::{self, IsTerminal};
 
 /// A command line with everything that is required gets no question, so that it can be pasted.
 pub(super) fn ask_if_incomplete(args: &mut InitArgs) -> Result<(), CliError> {
-    let is_complete = args.tld.is_some() && args.service_domain.is_some() && !args.voter.is_empty();
+    let knows_backups = args.backup.is_some() || args.no_backup;
+    let is_complete =
+        args.tld.is_some() && args.service_domain.is_some() && !args.voter.is_empty() && knows_backups;
     if is_complete || !io::stdin().is_terminal() {
         return Ok(());
     }
@@ -29,7 +31,10 @@ pub(super) fn ask_if_incomplete(args: &mut InitArgs) -> Result<(), CliError> {
         args.edge = ask("Host names or addresses of edges [none]", hosts)?;
     }
 
-    ask_optional("Place for backups, such as s3://bucket/main", &mut args.backup)?;
+    if !knows_backups {
+        args.backup = ask("Place for backups, such as s3://bucket/main, or \"none\"", backup_place)?;
+        args.no_backup = args.backup.is_none();
+    }
     ask_optional("Mail server", &mut args.mail)?;
     if args.mail.is_some() {
         ask_optional("Login at the mail server", &mut args.mail_user)?;
@@ -60,6 +65,14 @@ fn ask_optional(question: &str, value: &mut Option<String>) -> Result<(), CliErr
         *value = ask(&format!("{question} [none]"), |text| Ok((!text.is_empty()).then(|| text.to_owned())))?;
     }
     Ok(())
+}
+
+fn backup_place(text: &str) -> Result<Option<String>, CliError> {
+    match text {
+        "" => Err(CliError::Usage("name a place. Without backups, a lost disk loses the registry".into())),
+        "none" => Ok(None),
+        place => Ok(Some(place.to_owned())),
+    }
 }
 
 fn yes_or_no(text: &str) -> Result<bool, CliError> {

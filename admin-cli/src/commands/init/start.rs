@@ -2,7 +2,7 @@
 
 use crate::output::result::CliError;
 use admin::Client;
-use config::{ClusterFile, paths, service_start};
+use config::{ClusterFile, InitializedCluster, paths, service_start};
 use operations::ListKeys;
 use std::{
     fs::{self, Permissions},
@@ -17,16 +17,16 @@ const NODE: u64 = 1;
 const SETUP_TIMEOUT: Duration = Duration::from_secs(60);
 const RETRY_DELAY: Duration = Duration::from_millis(100);
 
-/// Creates the certificate authority and the node's directory, both or neither.
-pub(super) fn create_cluster(config: &Path) -> Result<ClusterFile, CliError> {
+/// Creates the certificate authority, the node's directory and the recovery key, all or none.
+pub(super) fn create_cluster(config: &Path) -> Result<InitializedCluster, CliError> {
     // Root's umask must not hide the configuration from the node's user.
     fs::set_permissions(config, Permissions::from_mode(0o644))
         .and_then(|()| durable::sync(config))
         .map_err(|error| CliError::Failed(format!("{}: {error}", config.display())))?;
     let file = ClusterFile::load(config).map_err(|error| CliError::Failed(error.to_string()))?;
-    config::init(&file).map_err(|error| CliError::Failed(error.to_string()))?;
+    let created = config::init(&file).map_err(|error| CliError::Failed(error.to_string()))?;
     give_away_backup_directory(&file);
-    Ok(file)
+    Ok(created)
 }
 
 /// A file system that was mounted before the package made the node's user belongs to root. If its server refuses the
@@ -41,10 +41,10 @@ fn give_away_backup_directory(file: &ClusterFile) {
 }
 
 /// Starts the service, and waits until the node takes commands.
-pub(super) async fn start_node(file: &ClusterFile) -> Result<(), CliError> {
+pub(super) async fn start_node(data_dir: &Path) -> Result<(), CliError> {
     service_start::start().map_err(|error| CliError::Failed(error.to_string()))?;
 
-    let socket = paths::admin_socket(&file.data_dir(), NODE);
+    let socket = paths::admin_socket(data_dir, NODE);
     let client = Client::socket(&socket);
     // The first leader sets the feature level and creates the repository. Its last step is to activate the key.
     let is_set_up = async {

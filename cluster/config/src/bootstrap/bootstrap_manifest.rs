@@ -20,6 +20,9 @@ pub struct BootstrapManifest {
     /// SHA-256 of the first administrator's certificate, 64 hexadecimal digits.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub operator: Option<String>,
+    /// The public half of the first recovery key, 64 hexadecimal digits.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub recovery_key: Option<String>,
     pub repository: RepositoryConfig,
     /// Every bootstrap node, by node ID.
     pub node: BTreeMap<u64, NodeSpec>,
@@ -37,6 +40,12 @@ pub struct RepositoryConfig {
     /// Whether it is a sandbox for registrars. Left out otherwise, so that older releases can read the manifest.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub sandbox: bool,
+    /// The registrars' first write budget.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub max_writes_per_second: Option<u32>,
+    /// How long an EPP write may wait for that budget at first.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub max_wait_seconds: Option<u32>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -109,7 +118,9 @@ impl BootstrapManifest {
         Ok(manifest_checksum::prepend(&format!("{head}{}", toml::to_string(self)?)))
     }
 
-    pub(crate) fn load(path: &Path) -> Result<BootstrapManifest, BundleError> {
+    /// # Errors
+    /// The file is missing or damaged.
+    pub fn load(path: &Path) -> Result<BootstrapManifest, BundleError> {
         let text = crate::bounded_read::read_text(path).map_err(|e| BundleError::unreadable(path, &e))?;
         let manifest: BootstrapManifest = toml::from_str(&text).map_err(|e| {
             BundleError::new(path, format!("{}; copy it again from where cluster init ran", e.message()))

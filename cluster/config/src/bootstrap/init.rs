@@ -1,11 +1,12 @@
-//! `cluster init`: creates the certificate authority, the administrator's certificate and a bundle for each node.
+//! `cluster init`: creates the certificate authority, the administrator's certificate, the recovery key and a bundle
+//! for each node.
 //!
 //! All files are written and synced in a temporary directory and then moved into place. So a failure leaves nothing
 //! behind. Existing files are never overwritten, because lost sealing keys can't be made again.
 
 use crate::{
-    BootstrapManifest, BundleError, CertificateSubject, ClusterFile, ConfigError, JoinManifest, NodeAddress,
-    NodeAddresses, NodeSpec, PeerIdentity, SealingKeys,
+    BootstrapManifest, BundleError, CertificateSubject, ClusterFile, ConfigError, JoinManifest, KeyFile,
+    NodeAddress, NodeAddresses, NodeSpec, PeerIdentity, RecoveryKeyPair, SealingKeys,
     bootstrap::staging_dir::{PRIVATE, PUBLIC, StagingDir, create_private_dir, write_new},
     command_hint, paths,
     pki::{
@@ -33,7 +34,7 @@ pub struct InitializedCluster {
     /// The cluster's file.
     pub config: PathBuf,
     pub data_dir: PathBuf,
-    /// The new directories, `ca` first.
+    /// The new directories and files, `ca` first.
     pub written: Vec<PathBuf>,
     pub nodes: Vec<u64>,
     /// Nodes that an earlier cluster had removed, and whose sections were dropped from the file.
@@ -50,6 +51,7 @@ pub fn init(file: &ClusterFile) -> Result<InitializedCluster, InitError> {
     let data_dir = file.data_dir();
     let mut names = vec!["ca".to_owned(), "admin".to_owned()];
     names.extend(file.nodes.keys().map(|id| format!("node-{id}")));
+    names.push(paths::RECOVERY_KEYS.to_owned());
     for name in &names {
         let path = data_dir.join(name);
         if path.symlink_metadata().is_ok() {
@@ -57,11 +59,15 @@ pub fn init(file: &ClusterFile) -> Result<InitializedCluster, InitError> {
         }
     }
 
-    let manifest = new_manifest(file)?;
+    let recovery_key = RecoveryKeyPair::generate().ok_or(InitError::NoRandomness)?;
+    let manifest = new_manifest(file, &recovery_key)?;
     let staging = StagingDir::open(&data_dir, &HEXLOWER.encode(&random_bytes::<8>()?))?;
     let mut keys = SealingKeys::default();
     keys.insert(1, random_bytes::<SECRET_LEN>()?);
     write_cluster_files(staging.dir(), &manifest, &BTreeMap::new(), &keys)?;
+    let key_file =
+        KeyFile { cluster_id: manifest.cluster_id.clone(), keys, recovery_key: Some(recovery_key) };
+    key_file.write(&staging.dir().join(paths::RECOVERY_KEYS)).map_err(InitError::Keys)?;
 
     Ok(InitializedCluster {
         cluster_id: manifest.cluster_id,
@@ -73,7 +79,7 @@ pub fn init(file: &ClusterFile) -> Result<InitializedCluster, InitError> {
     })
 }
 
-fn new_manifest(file: &ClusterFile) -> Result<BootstrapManifest, InitError> {
+fn new_manifest(file: &ClusterFile, recovery_key: &RecoveryKeyPair) -> Result<BootstrapManifest, InitError> {
     let cluster_id = HEXLOWER.encode(&random_bytes::<16>()?);
     let node = file
         .nodes
@@ -82,7 +88,8 @@ fn new_manifest(file: &ClusterFile) -> Result<BootstrapManifest, InitError> {
         .collect();
     let cluster_name = file.name.clone();
     let repository = file.repository.clone();
-    Ok(BootstrapManifest { cluster_id, cluster_name, operator: None, repository, node })
+    let recovery_key = Some(recovery_key.public.to_string());
+    Ok(BootstrapManifest { cluster_id, cluster_name, operator: None, recovery_key, repository, node })
 }
 
 /// Creates the files of all bootstrap nodes, and of the nodes that join them.
@@ -179,6 +186,16 @@ pub(crate) fn write_pair(dir: &Path, certificate: &str, key: &str, pem: &PemPair
     write_new(&dir.join(key), pem.key.as_bytes(), PRIVATE)
 }
 
+impl InitializedCluster {
+    /// Tells the operator of a new registry what to do with its recovery key.
+    pub fn recovery_key_note(&self) -> String {
+        format!(
+            "Move the recovery key, {}, to offline storage now. Without it, nobody can restore a backup.",
+            self.data_dir.join(paths::RECOVERY_KEYS).display()
+        )
+    }
+}
+
 impl fmt::Display for InitializedCluster {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "Cluster {} is prepared in {}:", self.cluster_id, self.data_dir.display())?;
@@ -195,10 +212,7 @@ impl fmt::Display for InitializedCluster {
             writeln!(f, "  {name:<9} certificate, keys and bootstrap manifest for node {id}.")?;
         }
 
-        writeln!(
-            f,
-            "Keep a copy of one node's keys/ in a safe place. If all keys are lost, nobody can read the contacts."
-        )?;
+        writeln!(f, "{}", self.recovery_key_note())?;
 
         writeln!(
             f,

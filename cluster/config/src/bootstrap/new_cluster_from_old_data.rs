@@ -265,6 +265,7 @@ fn manifests(
         cluster_id: HEXLOWER.encode(&random_bytes::<16>()?),
         cluster_name: file.name.clone(),
         operator: None,
+        recovery_key: None,
         repository: file.repository.clone(),
         node: bootstrap_nodes,
     };

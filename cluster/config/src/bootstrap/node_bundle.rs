@@ -83,8 +83,8 @@ fn load_keys_for_role(dir: &Path, listed: &NodeSpec) -> Result<SealingKeys, Bund
         (true, true) => Err(BundleError::new(
             &dir,
             format!(
-                "has no sealing keys, but a {} needs them; run `namingo-admin keys import namingo.keys` with \
-                 the file that `keys export` wrote",
+                "has no sealing keys, but a {} needs them; run `namingo-admin keys import recovery.keys`, or \
+                 import an export from another node",
                 listed.role
             ),
         )),

@@ -4,14 +4,14 @@
 //! that was interrupted can tell how far it came.
 
 use crate::{
-    BootstrapManifest, BundleError, ClusterFile, ConfigError, InitError, NodeAddress, PendingNode,
+    BootstrapManifest, BundleError, ClusterFile, ConfigError, InitError, KeyFile, NodeAddress, PendingNode,
     ProvisionError, SealingKeys,
     bootstrap::{
         add_node::{find_local_keys, load_authority},
         staging_dir::{PUBLIC, StagingDir, write_new},
     },
     config::file::edit_node_sections::{FileDraft, renumbered},
-    load_keys, paths,
+    paths,
 };
 use std::{collections::BTreeMap, fs, path::Path};
 
@@ -67,7 +67,7 @@ impl NodeReplacement {
         let (manifest, authority) = load_authority(file)?;
         let keys = match (section.role.holds_keys(), keys) {
             (false, _) => SealingKeys::default(),
-            (true, Some(exported)) => load_keys(exported)?,
+            (true, Some(exported)) => KeyFile::load(exported)?.keys,
             (true, None) => find_local_keys(file, &manifest)?,
         };
 

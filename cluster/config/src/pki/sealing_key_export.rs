@@ -1,8 +1,8 @@
-//! Exports a node's sealing keys to one file, as a separate backup, and imports them again. It uses only files, because
-//! a node that lacks a key does not start.
+//! A file with sealing keys, and maybe a recovery key: what `init` and `keys export` write, and `keys import` reads. This
+//! uses only files, because a node that lacks a key does not start.
 
 use crate::{
-    BootstrapManifest, BundleError, SealingKeys,
+    BootstrapManifest, BundleError, RecoveryKeyPair, SealingKeys,
     bootstrap::staging_dir::{PRIVATE, write_new},
     fingerprint, paths,
     pki::sealing_keys::{SECRET_LEN, ensure_private},
@@ -14,13 +14,37 @@ use zeroize::{Zeroize, Zeroizing};
 
 const HEAD: &str =
     "# Sealing keys. Anyone with this file can read every contact. Keep it in a safe, separate place.\n";
+const RECOVERY_HEAD: &str =
+    "# It has the recovery key, which restores every backup, also after a rotation.\n";
+
+/// The content of a file.
+#[derive(Debug)]
+pub struct KeyFile {
+    /// The cluster that has written it.
+    pub cluster_id: String,
+    pub keys: SealingKeys,
+    pub recovery_key: Option<RecoveryKeyPair>,
+}
 
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct KeyFile {
-    /// The cluster that the keys belong to.
+struct KeyFileText {
     cluster_id: String,
+    recovery_key: Option<ExportedRecoveryKey>,
     epoch: BTreeMap<u32, ExportedKey>,
+}
+
+#[derive(Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct ExportedRecoveryKey {
+    public: String,
+    secret: String,
+}
+
+impl Drop for ExportedRecoveryKey {
+    fn drop(&mut self) {
+        self.secret.zeroize();
+    }
 }
 
 #[derive(Serialize, Deserialize)]
@@ -36,6 +60,42 @@ impl Drop for ExportedKey {
     }
 }
 
+impl KeyFile {
+    /// Reads a file without checking its cluster. The caller can compare the fingerprints.
+    ///
+    /// # Errors
+    /// The file is damaged, or other users can read it.
+    pub fn load(file: &Path) -> Result<KeyFile, BundleError> {
+        let content = read(file)?;
+        let keys = secrets(file, &content)?;
+        let damaged = || BundleError::new(file, "the recovery key is damaged; take another copy");
+        let parse =
+            |it: &ExportedRecoveryKey| RecoveryKeyPair::parse(&it.public, &it.secret).ok_or_else(damaged);
+        let recovery_key = content.recovery_key.as_ref().map(parse).transpose()?;
+        Ok(KeyFile { cluster_id: content.cluster_id, keys, recovery_key })
+    }
+
+    /// Writes a new file that only its owner can read.
+    pub(crate) fn write(&self, file: &Path) -> Result<(), BundleError> {
+        let exported = |secret: &[u8; SECRET_LEN]| ExportedKey {
+            fingerprint: HEXLOWER.encode(&fingerprint(secret)),
+            secret: HEXLOWER.encode(secret),
+        };
+        let epoch = self.keys.by_epoch().iter().map(|(epoch, secret)| (*epoch, exported(secret))).collect();
+        let recovery_key = self
+            .recovery_key
+            .as_ref()
+            .map(|pair| ExportedRecoveryKey { public: pair.public.to_string(), secret: pair.secret_hex() });
+        let recovery_head = if recovery_key.is_some() { RECOVERY_HEAD } else { "" };
+
+        let content = KeyFileText { cluster_id: self.cluster_id.clone(), recovery_key, epoch };
+        let text = toml::to_string(&content).map_err(|e| BundleError::new(file, e.to_string()))?;
+        let text = Zeroizing::new(format!("{HEAD}{recovery_head}{}", Zeroizing::new(text).as_str()));
+        write_new(file, text.as_bytes(), PRIVATE)
+            .map_err(|e| BundleError::new(file, format!("not written: {e}")))
+    }
+}
+
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ImportedKeys {
     /// Epochs that the node did not have.
@@ -44,11 +104,15 @@ pub struct ImportedKeys {
     pub present: Vec<u32>,
 }
 
-/// Writes all keys of a node to a new file that only its owner can read. Returns their fingerprints.
+/// Writes all keys of a node, and maybe a new recovery key, to a new file. Returns the fingerprints of the former.
 ///
 /// # Errors
 /// The node has no keys or a damaged one, or the file exists or can't be written.
-pub fn export_keys(node_dir: &Path, file: &Path) -> Result<BTreeMap<u32, [u8; 8]>, BundleError> {
+pub fn export_keys(
+    node_dir: &Path,
+    file: &Path,
+    recovery_key: Option<RecoveryKeyPair>,
+) -> Result<BTreeMap<u32, [u8; 8]>, BundleError> {
     let manifest = BootstrapManifest::load(&node_dir.join(paths::BOOTSTRAP_MANIFEST))?;
     let keys = SealingKeys::load_verified(node_dir)?;
     if keys.is_empty() {
@@ -57,25 +121,22 @@ pub fn export_keys(node_dir: &Path, file: &Path) -> Result<BTreeMap<u32, [u8; 8]
     if file.exists() {
         return Err(BundleError::new(file, "already exists; export to a new file"));
     }
-    let exported = |secret: &[u8; SECRET_LEN]| ExportedKey {
-        fingerprint: HEXLOWER.encode(&fingerprint(secret)),
-        secret: HEXLOWER.encode(secret),
-    };
-    let epoch = keys.by_epoch().iter().map(|(epoch, secret)| (*epoch, exported(secret))).collect();
-    let content = KeyFile { cluster_id: manifest.cluster_id, epoch };
-    let text = toml::to_string(&content).map_err(|e| BundleError::new(file, e.to_string()))?;
-    let text = Zeroizing::new(format!("{HEAD}{}", Zeroizing::new(text).as_str()));
-    write_new(file, text.as_bytes(), PRIVATE)
-        .map_err(|e| BundleError::new(file, format!("not written: {e}")))?;
-    Ok(keys.fingerprints())
+    let fingerprints = keys.fingerprints();
+    KeyFile { cluster_id: manifest.cluster_id, keys, recovery_key }.write(file)?;
+    Ok(fingerprints)
 }
 
 /// Copies the keys from a file to the directory of node `id`. Checks all of them before it writes any. Never replaces
-/// an existing key.
+/// an existing key. `recovered` has the keys that the file's recovery key has decrypted in this cluster's backups.
 ///
 /// # Errors
 /// The file is damaged or belongs to another cluster, the node is an edge, or it has a different key for an epoch.
-pub fn import_keys(node_dir: &Path, id: u64, file: &Path) -> Result<ImportedKeys, BundleError> {
+pub fn import_keys(
+    node_dir: &Path,
+    id: u64,
+    file: &Path,
+    recovered: SealingKeys,
+) -> Result<ImportedKeys, BundleError> {
     let manifest = BootstrapManifest::load(&node_dir.join(paths::BOOTSTRAP_MANIFEST))?;
     if manifest.node.get(&id).is_some_and(|spec| !spec.role.holds_keys()) {
         return Err(BundleError::new(
@@ -84,7 +145,8 @@ pub fn import_keys(node_dir: &Path, id: u64, file: &Path) -> Result<ImportedKeys
         ));
     }
 
-    let from_file = read_keys(file, &manifest)?;
+    // A recovery key outlasts the cluster that has written its file.
+    let from_file = if recovered.is_empty() { read_keys(file, &manifest)? } else { recovered };
     let existing = SealingKeys::load_for_node(node_dir)?;
     let mut imported = ImportedKeys::default();
     for (epoch, secret) in from_file.by_epoch() {
@@ -111,36 +173,29 @@ pub fn import_keys(node_dir: &Path, id: u64, file: &Path) -> Result<ImportedKeys
 
 /// Reads an exported file and checks that it belongs to the cluster.
 pub(crate) fn read_keys(file: &Path, manifest: &BootstrapManifest) -> Result<SealingKeys, BundleError> {
-    let content = read(file)?;
+    let content = KeyFile::load(file)?;
     if content.cluster_id != manifest.cluster_id {
         let reason = format!("has keys of cluster {}, not of {}", content.cluster_id, manifest.cluster_id);
         return Err(BundleError::new(file, reason));
     }
-    secrets(file, &content)
+    Ok(content.keys)
 }
 
-/// Reads an exported file without checking its cluster. The caller can compare the fingerprints.
-///
-/// # Errors
-/// The file is damaged, or other users can read it.
-pub fn load_keys(file: &Path) -> Result<SealingKeys, BundleError> {
-    secrets(file, &read(file)?)
-}
-
-fn read(file: &Path) -> Result<KeyFile, BundleError> {
+fn read(file: &Path) -> Result<KeyFileText, BundleError> {
     // The usual advice is about a node's directory, where an export never is.
     if matches!(file.try_exists(), Ok(false)) {
-        return Err(BundleError::new(file, "is missing; name the file that `keys export` wrote"));
+        return Err(BundleError::new(file, "is missing; name the file that `init` or `keys export` wrote"));
     }
 
     ensure_private(file)?;
     let text = crate::bounded_read::read_text(file).map(Zeroizing::new);
     let text = text.map_err(|e| BundleError::new(file, format!("cannot be read: {e}")))?;
     // Drop the parser's message: it would quote the line with the secret.
-    toml::from_str(&text).map_err(|_| BundleError::new(file, "is not a file that `keys export` wrote"))
+    toml::from_str(&text)
+        .map_err(|_| BundleError::new(file, "is not a file that `init` or `keys export` wrote"))
 }
 
-fn secrets(file: &Path, content: &KeyFile) -> Result<SealingKeys, BundleError> {
+fn secrets(file: &Path, content: &KeyFileText) -> Result<SealingKeys, BundleError> {
     let mut keys = SealingKeys::default();
     for (epoch, exported) in &content.epoch {
         let secret = parse_secret(&exported.secret).filter(|_| *epoch > 0);

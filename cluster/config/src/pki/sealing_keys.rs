@@ -46,7 +46,7 @@ impl SealingKeys {
         SealingKeys(kept.map(|(epoch, secret)| (*epoch, *secret)).collect())
     }
 
-    pub(crate) fn insert(&mut self, epoch: u32, secret: [u8; SECRET_LEN]) {
+    pub fn insert(&mut self, epoch: u32, secret: [u8; SECRET_LEN]) {
         self.0.insert(epoch, secret);
     }
 
@@ -74,6 +74,12 @@ impl SealingKeys {
             PRIVATE,
         )
         .map_err(|e| BundleError::new(node_dir, e.to_string()))
+    }
+
+    /// Whether that record has this secret's fingerprint.
+    pub fn is_recorded(node_dir: &Path, epoch: u32, secret: &[u8; SECRET_LEN]) -> bool {
+        let recorded = crate::bounded_read::read_text(&paths::key_fingerprint(node_dir, epoch));
+        recorded.is_ok_and(|recorded| recorded == HEXLOWER.encode(&fingerprint(secret)))
     }
 
     /// Like [`SealingKeys::load_for_node`], and compares the keys with their recorded fingerprints. A directory that
@@ -147,7 +153,7 @@ fn read_secret(path: &Path) -> Result<[u8; SECRET_LEN], BundleError> {
     bytes.zeroize();
     secret.map_err(|_| {
         let reason =
-            format!("a sealing key has {SECRET_LEN} bytes, but this one has {length}; remove it and run `namingo-admin keys import namingo.keys` with the file that `keys export` wrote");
+            format!("a sealing key has {SECRET_LEN} bytes, but this one has {length}; remove it and run `namingo-admin keys import recovery.keys`, or import an export from another node");
         BundleError::new(path, reason)
     })
 }

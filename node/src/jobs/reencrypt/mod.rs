@@ -12,6 +12,7 @@ mod tests;
 
 use super::{JobError, Jobs};
 use crate::{consensus::RaftNode, keys::FIRST_EPOCH};
+use config::BootstrapManifest;
 use job::{JobProgress, JobSpec};
 use registry::{
     Command,
@@ -40,7 +41,7 @@ struct PassStats {
 
 impl Jobs {
     /// Runs until the task is dropped. Works only on the leader.
-    pub async fn reencrypt(self) {
+    pub async fn reencrypt(self, manifest: BootstrapManifest) {
         let mut job = self.leader_job("reencryption", SPEC);
         let progress = job.progress();
         let mut reached = None;
@@ -49,7 +50,11 @@ impl Jobs {
             if job.wait().await.was_interrupted {
                 reached = None;
             }
-            if job.run(self.reencrypt_step(&mut reached, &mut unsent, &progress)).await == Some(true) {
+            let work = async {
+                self.register_first_epoch(&manifest).await?;
+                self.reencrypt_step(&mut reached, &mut unsent, &progress).await
+            };
+            if job.run(work).await == Some(true) {
                 job.next_in(RECHECK_INTERVAL);
             }
         }
@@ -73,8 +78,6 @@ impl Jobs {
         unsent: &mut UnsentLinks,
         progress: &JobProgress,
     ) -> Result<bool, JobError> {
-        self.register_first_epoch().await?;
-
         let view = self.cluster.store().view();
         let started = view.header().state_time;
         let goal = ReencryptGoal::from_view(&view)?;
@@ -111,8 +114,9 @@ impl Jobs {
         Ok(goal.expired.is_empty())
     }
 
-    /// Registers the epoch that the cluster was bootstrapped with.
-    async fn register_first_epoch(&self) -> Result<(), JobError> {
+    /// Registers the epoch that the cluster was bootstrapped with. That is the last step of a bootstrap, so no later
+    /// start applies the manifest's settings again.
+    async fn register_first_epoch(&self, manifest: &BootstrapManifest) -> Result<(), JobError> {
         let is_wanted = {
             let view = self.cluster.store().view();
             repository::load(&view).is_ok() && matches!(keys::current(&view), Ok(None))
@@ -122,6 +126,7 @@ impl Jobs {
         else {
             return Ok(());
         };
+        self.apply_first_settings(manifest).await?;
         self.execute(Command::KeyPropose(KeyPropose { epoch: FIRST_EPOCH, fingerprint })).await?;
         self.execute(Command::KeyActivate(KeyActivate { epoch: FIRST_EPOCH, fingerprint })).await
     }

@@ -7,6 +7,7 @@ use super::{
     mail_section, service_section,
 };
 use crate::{ElectionProfile, NodeAddress, NodeAddresses, ParseChoiceError, RepositoryConfig};
+use registry::registrar::WriteBudget;
 use std::{
     collections::BTreeMap,
     net::SocketAddr,
@@ -51,8 +52,16 @@ const CLUSTER: &[&str] = &[
     "invoice_fonts",
     "epp_public_address",
 ];
-const REPOSITORY: &[&str] =
-    &["name", "roid_suffix", "documentation_addresses", "sandbox", "terms", "terms_url"];
+const REPOSITORY: &[&str] = &[
+    "name",
+    "roid_suffix",
+    "documentation_addresses",
+    "sandbox",
+    "max_writes_per_second",
+    "max_wait_seconds",
+    "terms",
+    "terms_url",
+];
 const NODE: &[&str] = &[
     "role",
     "raft",
@@ -167,6 +176,9 @@ fn read_file(path: &Path, root: &Section<'_>) -> Result<ClusterFile, ConfigError
             roid_suffix: repository.text("roid_suffix")?.to_owned(),
             documentation_addresses: repository.flag("documentation_addresses")?.unwrap_or(false),
             sandbox: repository.flag("sandbox")?.unwrap_or(false),
+            max_writes_per_second: repository
+                .integer_in("max_writes_per_second", &(1..=WriteBudget::PER_SECOND_MAX))?,
+            max_wait_seconds: repository.integer_in("max_wait_seconds", &(0..=WriteBudget::WAIT_MAX_S))?,
         },
         terms: TermsOfUse {
             text: repository.optional_text("terms")?.map(str::to_owned),

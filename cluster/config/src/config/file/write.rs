@@ -72,6 +72,17 @@ impl Display for ClusterFile {
         if repository.sandbox {
             key(f, "sandbox", "true", "a test system for registrars; this never changes")?;
         }
+        if let Some(rate) = repository.max_writes_per_second {
+            key(
+                f,
+                "max_writes_per_second",
+                &rate.to_string(),
+                "of each registrar; later, use `registrar write-budget`",
+            )?;
+        }
+        if let Some(seconds) = repository.max_wait_seconds {
+            key(f, "max_wait_seconds", &seconds.to_string(), "how long an EPP write waits for that budget")?;
+        }
         if let Some(text) = &self.terms.text {
             key(f, "terms", &quoted(text), "part of every answer of WHOIS and RDAP")?;
         }

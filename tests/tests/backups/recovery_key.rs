@@ -1,0 +1,84 @@
+//! One recovery key restores every backup.
+
+use super::{ADMIN, wait_for_finding};
+use crate::runbooks::cluster_harness::Deployment;
+use std::{fs, path::PathBuf};
+use tests::{calendar, wait_until};
+
+const RESTORE: &str = "namingo-admin backup restore --from data/backup";
+
+fn finding(deployment: &Deployment, check: &str) -> String {
+    let (_, output) = deployment.shell(&format!("{ADMIN} doctor --json"));
+    let report: operations::DoctorReport = serde_json::from_str(&output).expect(&output);
+    let found = report.findings.into_iter().find(|finding| finding.check == check).unwrap();
+    format!("{}: {}", found.state(), found.message)
+}
+
+/// The files with this epoch's key in the backup location.
+fn saved_keys(deployment: &mut Deployment, epoch: u32) -> Vec<PathBuf> {
+    let names = deployment.run(&format!("find data/backup -path '*/keys/*/{epoch}-*'"));
+    names.lines().map(|name| deployment.path(name)).collect()
+}
+
+#[test]
+fn the_file_of_the_first_day_restores_and_imports_a_later_key() {
+    let mut deployment = Deployment::bootstrap_single_voter();
+    deployment.run("cp recovery.keys data/cluster");
+    let found = finding(&deployment, "recovery-key");
+    assert!(found.starts_with("failure: The recovery key is on the machine of node 1"), "{found}");
+    deployment.run("rm data/cluster/recovery.keys");
+    wait_for_finding(&deployment, ADMIN, "ok backup");
+    assert!(finding(&deployment, "backup").starts_with("failure: The backups are on the same file system"));
+    assert!(finding(&deployment, "recovery-key").starts_with("ok"));
+
+    // The key is there when the command returns, so the server may die at any time.
+    deployment.run(&format!("{ADMIN} keys rotate"));
+    let [saved] = &saved_keys(&mut deployment, 2)[..] else { panic!("not one copy of the new key") };
+    let secret = fs::read(deployment.path("data/cluster/node-1/keys/epoch-2.key")).unwrap();
+    assert!(!fs::read(saved).unwrap().windows(16).any(|bytes| secret.starts_with(bytes)));
+    deployment.run(&format!("{ADMIN} backup create"));
+
+    fs::write(saved, [0; 112]).unwrap();
+    let output = deployment.fail("namingo-admin backup verify --from data/backup");
+    assert!(output.contains("DAMAGED: the sealing key of epoch 2"), "{output}");
+    deployment.run(&format!("{ADMIN} backup create"));
+    deployment.run("namingo-admin backup verify --from data/backup --keys recovery.keys");
+
+    deployment.kill(1);
+    deployment.run("rm -r data/cluster/node-1/keys");
+    assert_eq!(deployment.json(&format!("{ADMIN} keys import recovery.keys"))["added"].to_string(), "[1,2]");
+
+    deployment.run("rm -r data/cluster");
+    deployment.run(&format!("{RESTORE} --keys recovery.keys --config cluster.toml"));
+    assert_eq!(fs::read(deployment.path("data/cluster/node-2/keys/epoch-2.key")).unwrap(), secret);
+}
+
+#[test]
+fn a_rotation_needs_the_location_and_going_back_keeps_a_stolen_key_out() {
+    let mut deployment = Deployment::bootstrap_single_voter();
+    deployment.run(&format!("{ADMIN} backup create && mv data/backup data/unmounted"));
+    let output = deployment.fail(&format!("{ADMIN} keys rotate"));
+    assert!(output.contains("the key was not replaced"), "{output}");
+    assert_eq!(deployment.json(&format!("{ADMIN} keys list"))["current"], 1);
+    deployment.run(&format!("{ADMIN} keys rotate --now"));
+    wait_until!(deployment.shell("rm -rf data/backup && mv -T data/unmounted data/backup").0, "not mounted");
+    wait_until!(!saved_keys(&mut deployment, 2).is_empty(), "the location has not got the key");
+    deployment.run(&format!("{ADMIN} backup create"));
+    let before = calendar::now();
+
+    let exported = deployment.json(&format!("{ADMIN} keys export --new-recovery-key new.keys"));
+    deployment.run(&format!("{ADMIN} keys rotate && {ADMIN} keys retire 2 --now && {ADMIN} backup create"));
+    let verify = "namingo-admin backup verify --from data/backup --keys";
+    let output = deployment.fail(&format!("{verify} recovery.keys"));
+    assert!(output.contains("NOT VERIFIED: the sealing key of epoch 3"), "{output}");
+    deployment.run(&format!("{verify} new.keys"));
+
+    deployment.stop(1);
+    deployment.run("rm -r data/cluster");
+    let output = deployment.run(&format!("{RESTORE} --keys new.keys --config cluster.toml --at {before}"));
+    deployment.start_printed(&output);
+    let keys = deployment.json(&format!("{ADMIN} keys list"));
+    assert_eq!(keys["recovery_key"], exported["recovery_key"]);
+    assert_eq!(keys["current"], 3, "{keys}");
+    assert_ne!(keys["epochs"][1]["stage"], "active", "{keys}");
+}
