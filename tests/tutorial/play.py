@@ -2,7 +2,7 @@
 """Plays the production tutorials as printed. `packaging/try --help` describes the steps.
 
 Without --work, the installation of packages and systemd have stand-ins, and only server, grow, lead, restore, rotate, move,
-gtld and icann can run. NAMINGO_TUTORIAL_NAMES sets the size of the TLD in move and gtld.
+gtld, icann and years can run. NAMINGO_TUTORIAL_NAMES sets the size of the TLD in move and gtld.
 """
 
 import argparse
@@ -23,12 +23,14 @@ from package import Package
 from pages import check_counts
 from takeover import Takeover
 from world import World
+from years import Years
 
 PROGRAMS = ["curl", "dig", "dnssec-signzone", "gpg", "ip", "kdig", "knotd", "named", "nsd", "openssl", "pebble", "pgrep", "sshd", "unbound", "zonemaster-cli"]
 # When this script ends, the kernel ends all that it has started.
 ISOLATED = ["unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"]
 STEPS = {
     **dict.fromkeys(["server", "reboot", "grow", "damage", "outage", "lead", "restore", "rotate"], NewTld),
+    "years": Years,
     **dict.fromkeys(["move", "nsd"], Takeover),
     **dict.fromkeys(["package", "upgrade", "reinstall"], Package),
     **dict.fromkeys(["gtld", "icann"], Gtld),

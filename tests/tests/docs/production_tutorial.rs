@@ -2,7 +2,11 @@
 //! around them are in `tests/tutorial`.
 
 use std::{path::Path, process::Command};
-use tests::{name_servers::are_installed, permit::Permit, test_cluster::program};
+use tests::{
+    name_servers::are_installed,
+    permit::Permit,
+    test_cluster::{faketime, program},
+};
 
 fn play(steps: &[&str]) {
     if !are_installed(&["python3"]) {
@@ -17,8 +21,12 @@ fn play(steps: &[&str]) {
 }
 
 #[test]
-fn one_server_takes_ten_commands_grows_to_three_and_is_restored() {
-    play(&["server", "grow", "restore"]);
+fn one_server_takes_nine_commands_grows_to_three_and_survives_losses_for_three_years() {
+    if faketime("+0").is_none() {
+        test_support::not_installed("libfaketime");
+        return;
+    }
+    play(&["server", "grow", "restore", "years"]);
 }
 
 #[test]
