@@ -93,6 +93,11 @@ impl From<Unavailable> for ApiError {
                 ApiError::new(ApiErrorKind::Unavailable, "clock_differs", message)
             }
             Unavailable::ClockHeld => ApiError::new(ApiErrorKind::Unavailable, "clock_held", message),
+            Unavailable::RestoreHold => ApiError::new(
+                ApiErrorKind::Unavailable,
+                "restore_hold",
+                format!("{message}; see `namingo-admin restore-hold status`"),
+            ),
             Unavailable::Busy => ApiError::new(ApiErrorKind::Unavailable, "busy", message),
             Unavailable::OverBudget { .. } => {
                 ApiError::new(ApiErrorKind::Unavailable, "rate_limited", message)

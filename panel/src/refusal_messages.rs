@@ -173,6 +173,7 @@ pub fn unavailable_message(texts: Texts, error: &Unavailable) -> String {
         Unavailable::Busy => "unavailable-busy",
         Unavailable::OverBudget { .. } => "unavailable-over-budget",
         Unavailable::ClockDiffers { .. } | Unavailable::ClockHeld => "unavailable-clock",
+        Unavailable::RestoreHold => "unavailable-restore-hold",
         Unavailable::DiskFull | Unavailable::Storage(_) => "unavailable-node",
     };
     texts.t(id)

@@ -28,6 +28,7 @@ use registry::{
     SvTrid, Timestamp, Unavailable, WriteClient,
     engine::{feature_level, journal, trace_spans::TraceSpan},
     registrar::LoadCounts,
+    repository::restore_hold,
 };
 use std::{pin::pin, time::Duration};
 use storage::{View, codec};
@@ -96,6 +97,9 @@ impl<C: TypeConfig, N: Network> Backend for Cluster<C, N> {
         if let Some(refusal) = self.feature_level_refusal(&request).await? {
             return Ok(Outcome::Refused(refusal));
         }
+        if self.is_blocked_by_restore_hold(&request).await? {
+            return Err(Unavailable::RestoreHold);
+        }
 
         // This runs at most twice, because a command that is paid for is not delayed again.
         let mut charge = Charge::Due;
@@ -159,6 +163,17 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
         // box keeps its future out of that of every command.
         let view = Box::pin(self.view(Freshness::Linearizable)).await?;
         Ok(feature_level::refusal_for(&view, request)?)
+    }
+
+    async fn is_blocked_by_restore_hold(&self, request: &Request) -> Result<bool, Unavailable> {
+        let blocks = |view: &View| restore_hold::blocks(view, &request.by, &request.command);
+        if !self.inner.has_backups || !blocks(&self.inner.node.store.view())? {
+            return Ok(false);
+        }
+
+        // Another node may have acknowledged the end of the hold.
+        let view = Box::pin(self.view(Freshness::Linearizable)).await?;
+        Ok(blocks(&view)?)
     }
 }
 

@@ -28,6 +28,8 @@ pub struct RaftConfig {
     pub disk_work: DiskWorkMode,
     pub tolerance: ClockTolerance,
     pub write_limits: WriteLimits,
+    /// Whether the cluster is meant to have backups. One without them loses nothing by writing on restore hold.
+    pub has_backups: bool,
 }
 
 impl RaftConfig {

@@ -88,6 +88,7 @@ fn raft_config(
             writes: file.limits.writes as usize,
             proposals: file.limits.proposals as usize,
         },
+        has_backups: file.backup.is_some(),
     }
 }
 

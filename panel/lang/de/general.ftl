@@ -121,6 +121,7 @@ unavailable-unknown = Zeitüberschreitung: Die Änderung wurde möglicherweise g
 unavailable-busy = Die Registry ist ausgelastet. Es wurde nichts geändert. Versuchen Sie es erneut.
 unavailable-over-budget = Ihr Schreibbudget ist aufgebraucht. Es wurde nichts geändert. Versuchen Sie es in einigen Minuten erneut.
 unavailable-clock = Änderungen können nicht gespeichert werden, weil die Uhren der Knoten voneinander abweichen.
+unavailable-restore-hold = Die Registry wurde aus einem Backup wiederhergestellt und kann diese Änderung erst speichern, wenn ihre Mitarbeiter sie freigeben. Versuchen Sie es später erneut.
 unavailable-node = Dieser Knoten kann gerade nichts speichern. Es wurde nichts geändert. Versuchen Sie es erneut.
 outcome-internal = Ein interner Fehler ist aufgetreten. Es wurde nichts geändert.
 outcome-late = Die Anfrage ist abgelaufen, oder jemand hat das Objekt inzwischen geändert. Es wurde nichts geändert.

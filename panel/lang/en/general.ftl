@@ -124,6 +124,7 @@ unavailable-unknown = The request timed out, and the change may have been saved.
 unavailable-busy = The registry is busy. Nothing was changed. Try again.
 unavailable-over-budget = Your write budget is used up. Nothing was changed. Try again in a few minutes.
 unavailable-clock = Changes can’t be saved because the nodes’ clocks are out of sync.
+unavailable-restore-hold = The registry was restored from a backup, and can’t save this change until its staff release it. Try again later.
 unavailable-node = This node can’t save changes right now. Nothing was changed. Try again.
 outcome-internal = An internal error occurred. Nothing was changed.
 outcome-late = The request expired, or someone else changed the object first. Nothing was changed.

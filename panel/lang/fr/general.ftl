@@ -118,6 +118,7 @@ unavailable-unknown = Le délai est dépassé ; la modification a peut-être é
 unavailable-busy = Le registre est surchargé. Rien n’a été modifié. Réessayez.
 unavailable-over-budget = Votre quota d’écritures est épuisé. Rien n’a été modifié. Réessayez dans quelques minutes.
 unavailable-clock = Impossible d’enregistrer : les horloges des nœuds sont désynchronisées.
+unavailable-restore-hold = Le registre a été restauré à partir d’une sauvegarde et ne peut pas enregistrer cette modification avant sa remise en service. Réessayez plus tard.
 unavailable-node = Ce nœud ne peut rien enregistrer pour le moment. Rien n’a été modifié. Réessayez.
 outcome-internal = Une erreur interne s’est produite. Rien n’a été modifié.
 outcome-late = La demande a expiré, ou quelqu’un a modifié l’objet entre-temps. Rien n’a été modifié.

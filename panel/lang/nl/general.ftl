@@ -115,6 +115,7 @@ unavailable-unknown = Time-out: de wijziging is mogelijk opgeslagen. U kunt het 
 unavailable-busy = De registry is overbelast. Er is niets gewijzigd. Probeer het opnieuw.
 unavailable-over-budget = Uw schrijfbudget is op. Er is niets gewijzigd. Probeer het over enkele minuten opnieuw.
 unavailable-clock = Wijzigingen kunnen niet worden opgeslagen omdat de klokken van de nodes uiteenlopen.
+unavailable-restore-hold = De registry is hersteld uit een back-up en kan deze wijziging pas opslaan als de medewerkers haar vrijgeven. Probeer het later opnieuw.
 unavailable-node = Deze node kan nu niets opslaan. Er is niets gewijzigd. Probeer het opnieuw.
 outcome-internal = Er is een interne fout opgetreden. Er is niets gewijzigd.
 outcome-late = Het verzoek is verlopen, of iemand anders heeft het object intussen gewijzigd. Er is niets gewijzigd.

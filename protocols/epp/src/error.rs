@@ -146,6 +146,7 @@ pub(crate) fn unavailable(cause: &Unavailable) -> EppError {
         Unavailable::NoLeader
         | Unavailable::Busy
         | Unavailable::OverBudget { .. }
+        | Unavailable::RestoreHold
         | Unavailable::DiskFull => EppError::new(ResultCode::Failed, cause.to_string()),
         Unavailable::ClockDiffers { .. } => {
             EppError::new(ResultCode::Failed, "no writes at this node; use another")

@@ -259,7 +259,9 @@ impl From<Unavailable> for Problem {
             Unavailable::OverBudget { retry_after_s } => {
                 Problem { retry_after_s, ..Problem::new(2502, "rate_limited", cause.to_string()) }
             }
-            Unavailable::NoLeader | Unavailable::Busy => Problem::new(2400, "unavailable", cause.to_string()),
+            Unavailable::NoLeader | Unavailable::Busy | Unavailable::RestoreHold => {
+                Problem::new(2400, "unavailable", cause.to_string())
+            }
             _ => Problem::new(
                 2400,
                 "unavailable",

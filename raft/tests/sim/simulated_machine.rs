@@ -464,6 +464,7 @@ async fn start(world: &Arc<World>, id: u64, log: &Arc<Log>, store: &Arc<Store>) 
         disk_work: DiskWorkMode::Inline,
         tolerance: ClockTolerance::Strict,
         write_limits: WriteLimits::default(),
+        has_backups: false,
     };
     let life = world.lock().machines[&id].boots;
     let net = SimNet { from: id, life, world: world.clone() };

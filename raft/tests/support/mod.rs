@@ -262,6 +262,7 @@ impl Harness {
             disk_work: DiskWorkMode::Threads,
             tolerance: ClockTolerance::Strict,
             write_limits: self.bounds,
+            has_backups: false,
         };
         let net = MemNet { from: machine.id, shared: self.shared.clone() };
         let node = Cluster::start(config, store, log, net).await?;

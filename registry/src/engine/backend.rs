@@ -43,6 +43,8 @@ pub enum Unavailable {
     ClockDiffers { by_ms: i64 },
     /// The leader's clock jumped too far and waits for the operator, or it is behind state time; nothing was done.
     ClockHeld,
+    /// The cluster is on restore hold, so no backup would have the change; nothing was done.
+    RestoreHold,
     /// This node's disk is full; nothing was done.
     DiskFull,
     /// This node's storage failed; the node stops.
@@ -60,6 +62,9 @@ impl fmt::Display for Unavailable {
             Unavailable::OverBudget { retry_after_s } => {
                 write!(f, "write budget exceeded; nothing was done, try again in {retry_after_s} s")
             }
+            Unavailable::RestoreHold => f.write_str(
+                "the registry was restored, and accepts this change only once its staff have released it",
+            ),
             Unavailable::DiskFull => f.write_str("this node's disk is full; use another node"),
             Unavailable::ClockDiffers { by_ms } => {
                 write!(

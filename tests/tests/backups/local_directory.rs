@@ -3,7 +3,7 @@
 use super::{Shell, change, configure, start_archiving};
 use serde_json::Value;
 use std::{fs, path::Path};
-use tests::{admin_cli::admin, process::Process, test_cluster::TestCluster};
+use tests::{admin_cli::admin, epp_session::Session, process::Process, test_cluster::TestCluster};
 
 #[test]
 fn restores_every_change_across_leader_changes() {
@@ -131,7 +131,23 @@ fn restored_copy_writes_no_backup_until_released() {
     shell.run(&status.replace("restore-hold status", "backup create"));
     assert_eq!(shell.json("namingo-admin backup list --from backup --config absent.toml"), original);
 
+    // No backup would have a sale or a payment, but staff can repair, and a registrar can keep its domain.
+    let staff = |command: &str| shell.try_run(&status.replace("restore-hold status", command));
+    let mut session = Session::open(registry.at(1, 7700));
+    session.login("alpha", "alpha-secret");
+    assert_eq!(session.create("early.example").unwrap().code, 2400);
+    let refusal = staff("billing account alpha EUR").unwrap_err();
+    assert!(refusal.contains("restore-hold status"), "{refusal}");
+    staff("domain create repaired.example --registrar alpha").unwrap();
+    let expiry = session.info("repaired.example").unwrap().text("exDate").unwrap()[..10].to_owned();
+    let renew = format!(
+        "<renew><renew xmlns='urn:ietf:params:xml:ns:domain-1.0'><name>repaired.example</name>\
+         <curExpDate>{expiry}</curExpDate></renew></renew>"
+    );
+    session.expect(&renew, 1000);
+
     shell.run(resume);
+    session.register("early.example");
     let own = || shell.json("namingo-admin backup list --config \"it's new/cluster.toml\"");
     registry.wait_until("the copy is the registry", || shell.json("namingo-admin backup list") == own());
     assert_ne!(own(), original);

@@ -128,7 +128,7 @@ fn a_cluster_that_rose_in_its_recovery_works() {
         registry.start_node(1);
 
         assert_has_written(&registry, &answers);
-        registry.session(1, "alpha").register("after.example");
+        admin(&registry, "domain create after.example --registrar alpha");
         assert_sound(&registry);
         admin(&registry, "backup create");
         admin(&registry, &format!("backup verify --keys {}", dir.path().join("exported.keys").display()));
