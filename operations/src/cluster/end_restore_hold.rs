@@ -1,12 +1,12 @@
 //! Ends the hold after a restore, and releases or discards the zone changes, mail and webhooks that wait.
 
 use super::background_job_status::published_zones;
-use crate::{ApiError, Context, Mutation, Prepared, Workflow};
+use crate::{ApiError, ApiErrorKind, Context, Mutation, Prepared, Workflow};
 use registry::{
     Command,
     engine::tables::OUTBOX,
     mail::outbox::MailQueueAction,
-    repository::restore_hold::RestoreHold,
+    repository::restore_hold::{self, RestoreHold},
     webhook::{self, WebhooksSkip},
     zone::{ZoneDecide, ZoneDecision},
 };
@@ -32,6 +32,11 @@ pub struct DiscardHeldEffects {}
 
 impl Workflow for DiscardHeldEffects {
     async fn execute(self, context: &Context) -> Result<HeldEffectsDiscarded, ApiError> {
+        if restore_hold::since(&context.view().await?)?.is_none() {
+            let message = "this cluster is not on restore hold, so there is nothing to discard";
+            return Err(ApiError::new(ApiErrorKind::Refused, "nothing_to_do", message));
+        }
+
         let zones = published_zones(&context.view().await?)?;
         let mut frozen = Vec::new();
         // freeze the zones first: otherwise changes could be published in between

@@ -36,6 +36,6 @@ fn a_top_up_that_a_restore_took_back_is_posted_again() {
 
     let (_, _node) = restore(&registry, &shell, "restored", &format!("--at {instant}"));
     assert_eq!(entries("restored"), ["pi_kept 10.00"]);
-    shell.run("namingo-admin --data-dir restored restore-hold resume");
+    shell.run("namingo-admin --data-dir restored restore-hold discard");
     registry.wait_until("the lost payment", || entries("restored") == ["pi_kept 10.00", "pi_lost 20.00"]);
 }

@@ -148,6 +148,8 @@ fn restored_copy_writes_no_backup_until_released() {
 
     shell.run(resume);
     session.register("early.example");
+    let refusal = staff("restore-hold discard").unwrap_err();
+    assert!(refusal.contains("not on restore hold"), "{refusal}");
     let own = || shell.json("namingo-admin backup list --config \"it's new/cluster.toml\"");
     registry.wait_until("the copy is the registry", || shell.json("namingo-admin backup list") == own());
     assert_ne!(own(), original);

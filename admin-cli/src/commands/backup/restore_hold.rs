@@ -21,7 +21,7 @@ pub enum RestoreHoldCommand {
     /// Resume publishing zones, sending mail and making backups. Run this only on the live registry.
     #[command(after_long_help = "Example:\n  namingo-admin restore-hold resume")]
     Resume,
-    /// Drop the waiting changes: zones stay as last published until you unfreeze them.
+    /// Resume, but drop the waiting mail and webhooks. Zones stay as last published until you unfreeze them.
     #[command(after_long_help = "Example:\n  namingo-admin restore-hold discard")]
     Discard,
 }
