@@ -244,7 +244,7 @@ catalog! {
     Mutation "import/begin" => BeginImport -> ImportBegun, [RegistryMove];
     Workflow "import/part" => SendImportBatch -> BatchImported, [RegistryMove];
     Mutation "import/step" => RecordImportStep -> Receipt, [RegistryMove];
-    Mutation "import/end" => FinishImport -> Receipt, [RegistryMove];
+    Workflow "import/end" => FinishImport -> Receipt, [RegistryMove];
     Query "import/list" => ListImports -> Vec<ImportView>, [RegistryMove];
     Stream "export" => ExportRegistry -> String, [RegistryMove];
 

@@ -71,7 +71,7 @@ class Gtld(Player):
         self.one.path("files").mkdir()
         for table, rows in {"domains": domains, "hosts": hosts, "registrars": ["id,name", "alpha,Alpha Ltd"]}.items():
             self.one.path(f"files/{table}.csv").write_text("\n".join([*rows, ""]))
-        for verb in ["import run", "import finish"]:
+        for verb in ["import run", "import compare", "import finish"]:
             print(self.one.run(printed_command("../how-to/import-export", "Import", verb)), end="")
         self.play(GTLD, "Complete each registrar")
         self.one.wait_for(f" {count} ", "namingo-admin zone status")

@@ -78,7 +78,7 @@ pub fn import(site: &mut Site) -> BenchResult {
 pub fn zone(site: &mut Site) -> BenchResult {
     let names = site.population.names;
     // It fails if an interrupted run has finished the import. If it fails otherwise, the zone gets no names.
-    site.try_admin("import finish 1 --reason measurement")?;
+    site.try_admin("import finish 1 --force --reason measurement")?;
     wait_for_count("delegations", names, || {
         let zones = site.json("zone status")?;
         // A zone can have all its delegations one batch before it has its serial.

@@ -34,10 +34,11 @@ use storage::{Read, StorageError, View};
 pub const DRY_RUN_PREFIX: &str = "dry-run/";
 
 /// The workflows that act only through the commands of their context, and never wait for one to show in the state.
-const WORKFLOWS_WITH_DRY_RUN: [&str; 14] = [
+const WORKFLOWS_WITH_DRY_RUN: [&str; 15] = [
     "api-token/create",
     "branding/set",
     "case/attach",
+    "import/end",
     "money/book-all",
     "money/pay",
     "person/remove",

@@ -2,15 +2,15 @@
 
 use super::{convert_for_import::Importer, import_steps::ImportStepView};
 use crate::{
-    ApiError, ApiErrorKind, Context, DateTime, Mutation, Prepared, Query, SubmittedCommand, Workflow,
-    operation::MutationReply, tld::show::find_tld,
+    ApiError, ApiErrorKind, Context, DateTime, Mutation, Prepared, Query, Receipt, SubmittedCommand,
+    Workflow, operation::MutationReply, tld::show::find_tld,
 };
 use clap::Args;
 use escrow::{ObjectRecord, RecordMeta, RecordTime};
 use registry::{
     Command, DomainName, Freshness, Outcome, Reply,
     engine::tables::{IMPORT, TLD},
-    import,
+    import::{self, ImportMark, ImportStep, StepResult},
     types::dnssec::hex,
 };
 use schemars::JsonSchema;
@@ -188,12 +188,30 @@ pub struct FinishImport {
     /// The reason, kept in the journal
     #[arg(long, value_name = "TEXT")]
     pub reason: String,
+    /// Finish it even if its comparison has failed or was not run
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[arg(long)]
+    pub force: bool,
 }
 
-impl Mutation for FinishImport {
-    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
-        let end = Command::ImportEnd(import::ImportEnd { import: self.import });
-        Ok(Prepared::with_reason(end, self.reason))
+impl Workflow for FinishImport {
+    async fn execute(self, context: &Context) -> Result<Receipt, ApiError> {
+        let FinishImport { import, reason, force } = self;
+        if import::by_number(&context.view().await?, import)?.awaits_comparison() {
+            if !force {
+                let message = format!(
+                    "import {import} has not passed `namingo-admin import compare`, so registrars could register names \
+                     that it lacks. To finish it anyway, add --force"
+                );
+                return Err(ApiError::new(ApiErrorKind::Refused, "comparison_required", message));
+            }
+            let result = StepResult::Skipped(reason.clone());
+            let skip = Command::ImportMark(ImportMark { import, step: ImportStep::Compare, result });
+            context.submit(Prepared::with_reason(skip, reason.clone())).await?;
+        }
+
+        let end = Command::ImportEnd(import::ImportEnd { import });
+        Ok(context.submit(Prepared::with_reason(end, reason)).await?.receipt())
     }
 }
 

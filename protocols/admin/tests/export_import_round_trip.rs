@@ -233,7 +233,7 @@ async fn import_all(node: &Node, all: &[ObjectRecord]) {
         let brought = node.client.call(&request).await.unwrap();
         assert_eq!((brought.refused, brought.next), (Vec::new(), part + 1));
     }
-    node.client.call(&FinishImport { import, reason: "test".into() }).await.unwrap();
+    node.client.call(&FinishImport { import, reason: "test".into(), force: false }).await.unwrap();
 }
 
 #[tokio::test]

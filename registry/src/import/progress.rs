@@ -93,6 +93,12 @@ impl Import {
         self.is_move() && self.step(ImportStep::Compare).is_some()
     }
 
+    /// Whether it is a plain import that has brought objects, and lacks only their comparison with its files.
+    pub fn awaits_comparison(&self) -> bool {
+        let is_open = self.ended.is_none();
+        is_open && !self.is_move() && self.batches > 0 && self.next_step() == Some(ImportStep::Compare)
+    }
+
     fn next_step(&self) -> Option<ImportStep> {
         ImportStep::ALL.into_iter().find(|step| self.step(*step).is_none())
     }

@@ -60,6 +60,11 @@ fn import(registry: &TestCluster) {
     expect(registry, &["failure imports:1: repeat `import run`"]);
     assert_refused(registry, "import finish 1 --reason early", "is interrupted");
     admin(registry, &import);
+    assert_refused(
+        registry,
+        "import finish 1 --reason early",
+        "has not passed `namingo-admin import compare`",
+    );
 
     apply_remedy(registry, "failure imports:1: comparison", &[("FILES", dir.to_str().unwrap())]);
     apply_remedy(registry, "failure imports:1: is open", &[]);

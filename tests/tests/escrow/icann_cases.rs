@@ -51,7 +51,7 @@ fn fill(registry: &TestCluster, agent: &EscrowAgent, tld: &str, import: usize) {
         }
     }
     run(registry, 1, "import run --reason test", &[&folder]);
-    run(registry, 1, &format!("import finish {import} --reason test"), &[]);
+    run(registry, 1, &format!("import finish {import} --force --reason test"), &[]);
     run(registry, 1, &format!("domain delete gone.{tld} --reason test"), &[]);
     for label in ["nic", "two"] {
         run(registry, 1, &format!("tld reserve {tld} {label}"), &[]);

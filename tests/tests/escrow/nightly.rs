@@ -126,7 +126,7 @@ fn only_the_pinned_server_gets_files_and_a_thin_deposit_has_only_domains_and_reg
     fs::write(agent.path("contacts.csv"), contact).unwrap();
     agent.shell("mkdir old; mv *.csv old");
     run(&registry, 1, "import run --reason test", &[&agent.path("old")]);
-    run(&registry, 1, "import finish 1 --reason test", &[]);
+    run(&registry, 1, "import finish 1 --force --reason test", &[]);
     set_destination(&registry, &agent, "brda test --weekday tuesday");
     wait_for(&registry, 1, "brda test", "delivered");
     let before = agent.files();

@@ -189,7 +189,7 @@ fn documented_commands_import_and_export_a_registry() {
     let from = workspace.path("thin");
     let from = from.display();
     other.run(&format!("namingo-admin import run {from} --add-registrars --reason test"));
-    other.run("namingo-admin import finish 1 --reason test");
+    other.run("namingo-admin import finish 1 --force --reason test");
     for copy in ["thin", "deposit", "tables"] {
         let output = other
             .run(&format!("namingo-admin import compare {} --reason test", workspace.path(copy).display()));

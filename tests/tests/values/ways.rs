@@ -278,7 +278,7 @@ fn by_import(registry: &TestCluster, objects: &[Object]) -> Vec<Verdict> {
     let (_, report) = registry.try_admin(1, &words);
     println!("{report}");
     assert!(report.contains("they become A-labels"));
-    crate::escrow::run(registry, 1, "import finish 1 --reason test", &[]);
+    crate::escrow::run(registry, 1, "import finish 1 --force --reason test", &[]);
 
     let verdict = |object: &Object| {
         import_row(object)?;

@@ -74,7 +74,7 @@ pub enum ImportCommand {
     Compare(compare::CompareArgs),
     /// Finish an import: domains can be registered again, and the zones are published.
     ///
-    /// An interrupted import is refused. One that `move start` began ends with `move open`.
+    /// It must be complete, and have passed `import compare`. One that `move start` began ends with `move open`.
     #[command(after_long_help = "Example:\n  namingo-admin import finish 1 --reason \"all names are here\"")]
     Finish(FinishImport),
     /// List all imports, the newest first.

@@ -188,7 +188,11 @@ impl<'c> Move<'c> {
                 return Ok(checked);
             }
         }
-        finish(self.client, &FinishImport { import: self.import.import, reason: self.settings.reason }).await
+        finish(
+            self.client,
+            &FinishImport { import: self.import.import, reason: self.settings.reason, force: false },
+        )
+        .await
     }
 
     pub fn is_skipped(&self, step: ImportStep) -> bool {
