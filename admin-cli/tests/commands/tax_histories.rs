@@ -160,8 +160,10 @@ impl History {
 
     async fn close(&mut self, month: Month) {
         let rates = json!({"USD": format!("0.{}", self.rng.between(850_000, 999_999))});
-        let closed =
-            self.node.request::<CloseMonth>(json!({"month": month.to_string(), "rates": rates})).await;
+        let closed = self
+            .node
+            .request::<CloseMonth>(json!({"month": month.to_string(), "rates": rates, "force": true}))
+            .await;
         assert_eq!(closed.held, [""; 0]);
     }
 

@@ -148,7 +148,7 @@ fn a_period_is_read_as_people_write_it() {
 }
 
 #[tokio::test]
-async fn a_draft_shows_its_exchange_rate_and_warns_of_an_unusual_one() {
+async fn a_draft_shows_its_exchange_rate_and_an_unusual_one_is_refused() {
     let node = start().await;
     run_line(&node, "billing seller --currency EUR").await;
     run_line(&node, "billing account alpha USD").await;
@@ -169,6 +169,9 @@ async fn a_draft_shows_its_exchange_rate_and_warns_of_an_unusual_one() {
         assert_has(&draft, &[&format!("1 USD = {rate} EUR"), &format!("{tax} EUR")]);
         assert_eq!(draft.contains("far from the last rate, 1 USD = 0.9217 EUR"), is_unusual, "{draft}");
     }
+    let inverse = "billing close 2027-02 --rate USD=1.085";
+    assert_has(&error_of(&node, inverse).await, &["far from the last rate", "--force"]);
+    assert_has(&run_line(&node, &format!("{inverse} --force")).await, &["2027-000002", "75.19 EUR"]);
 
     let row = "2027-000001,invoice,2027-01-31,2027-03-18,,,alpha,alpha,NL,,S,standard rate,21.00,USD,330.00,69.30,0.9217,\
         EUR,304.16,63.87";

@@ -1,7 +1,7 @@
 //! Closes a month, which issues its invoices.
 
 use super::invoices::{InvoiceView, parse_month, to_view, with_open};
-use crate::{ApiError, Context, Workflow, context::scan};
+use crate::{ApiError, ApiErrorKind, Context, Workflow, context::scan};
 use clap::Args;
 use registry::{
     Command, Refusal, Reply,
@@ -28,6 +28,10 @@ pub struct CloseMonth {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[arg(long)]
     pub dry_run: bool,
+    /// Issue them even if an exchange rate is more than 5% from the last one
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[arg(long)]
+    pub force: bool,
 }
 
 impl Workflow for CloseMonth {
@@ -44,6 +48,15 @@ impl Workflow for CloseMonth {
         // This comes first, because afterwards the new rates are the last ones.
         let known = rates.clone();
         let unusual_rates = scan(context.view().await?, move |view| unusual_rates(view, &known)).await?;
+        if let Some(UnusualRate { rate, last }) = unusual_rates.first()
+            && !self.dry_run
+            && !self.force
+        {
+            let message = format!(
+                "{rate} is far from the last rate, {last}; nothing was issued. If it is right, add --force"
+            );
+            return Err(ApiError::new(ApiErrorKind::Refused, "unusual_rate", message));
+        }
 
         let is_draft = self.dry_run;
         let invoices = if is_draft {

@@ -190,6 +190,8 @@ billing-rates-hint = Was eine Einheit in Ihrer Steuerwährung kostet, etwa USD=0
 billing-rates-apply = Entwürfe aktualisieren
 billing-rate = Wechselkurs
 billing-rate-unusual = { $rate } weicht stark vom letzten Kurs ab, { $last }. Prüfen Sie ihn, bevor Sie die Rechnungen ausstellen.
+billing-rates-confirm = Der ungewöhnliche Kurs ist richtig
+billing-rates-unconfirmed = Korrigieren oder bestätigen Sie den ungewöhnlichen Kurs. Es wurde nichts ausgestellt.
 billing-converted = In der Steuerwährung
 billing-converted-net = Umgerechneter Nettobetrag
 billing-converted-tax = Umgerechnete Steuer

@@ -190,6 +190,8 @@ billing-rates-hint = What one unit costs in your tax currency, such as USD=0.921
 billing-rates-apply = Update drafts
 billing-rate = Exchange rate
 billing-rate-unusual = { $rate } is far from the last rate, { $last }. Check it before you issue the invoices.
+billing-rates-confirm = The unusual rate is correct
+billing-rates-unconfirmed = Correct the unusual rate, or confirm it. Nothing was issued.
 billing-converted = In the tax currency
 billing-converted-net = Converted subtotal
 billing-converted-tax = Converted tax

@@ -39,6 +39,7 @@ form! {
         month: Text => hidden(month),
         rates: Text = "billing-rates"
             => only_if(rates.is_some()).value(rates.unwrap_or_default()).hint("billing-rates-hint"),
+        confirm_rates: Checkbox = "billing-rates-confirm" => only_if(!draft.unusual_rates.is_empty()),
         /// It is the first button, so Enter issues nothing.
         update: Checkbox = "billing-rates-apply" => only_if(rates.is_some()).kind(FieldKind::Submit).value("yes"),
         /// Ties the confirmation to the drafts that the user has seen.
@@ -64,7 +65,7 @@ fn request(month: Month, rates: &str, dry_run: bool) -> CloseMonth {
         |word: String| word.split_once('=').map(|(code, rate)| (code.to_ascii_uppercase(), rate.to_owned()));
     let words = rates.split_whitespace().map(|word| word.replace(',', "."));
     let rates = words.map(|word| rate(word.clone()).unwrap_or((word, String::new()))).collect();
-    CloseMonth { month: month.to_string(), rates, dry_run }
+    CloseMonth { month: month.to_string(), rates, dry_run, force: false }
 }
 
 /// Tells whether the drafts are still those that the user has seen.
@@ -252,7 +253,7 @@ async fn review(ctx: &RequestContext, wanted: Option<Month>, rates: &str) -> Res
 
 /// A second click finds the month closed, and issues nothing.
 pub async fn close(ctx: RequestContext) -> PageResult {
-    let CloseForm { month, rates, update, reviewed } = CloseForm::parse(&ctx)?;
+    let CloseForm { month, rates, confirm_rates, update, reviewed } = CloseForm::parse(&ctx)?;
     let month = Month::parse(&month).ok_or(PageError::NotFound)?;
     let rates = entered_rates(&rates);
     if update {
@@ -272,7 +273,13 @@ pub async fn close(ctx: RequestContext) -> PageResult {
         return Ok(PageResponse::form_error(page, ctx.t("billing-drafts-changed")));
     }
 
-    let closed = execute(&ctx, &page, request(month, &rates, false)).await?;
+    if !draft.unusual_rates.is_empty() && !confirm_rates {
+        let page = review(&ctx, Some(month), &rates).await?;
+        return Ok(PageResponse::form_error(page, ctx.t("billing-rates-unconfirmed")));
+    }
+
+    let closed =
+        execute(&ctx, &page, CloseMonth { force: confirm_rates, ..request(month, &rates, false) }).await?;
     page.blocks.extend(font_warning(&ctx, &closed));
     let MonthClosed { invoices, held, .. } = closed;
     page =

@@ -86,6 +86,12 @@ async fn a_draft_shows_its_exchange_rate_and_is_issued_only_with_it() {
         &draft,
         &["1 USD = 9,217 EUR is far from the last rate, 1 USD = 0.9217 EUR", "638,738.10 EUR"],
     );
+    assert_has(&draft, &["The unusual rate is correct"]);
+    let reviewed = hidden_field(&draft, "reviewed");
+    let mut form = vec![("month", "2026-02"), ("rates", "USD=9217"), ("reviewed", &*reviewed)];
+    assert_has(&harness.post("finance", "/close-month", &form).await, &["Correct the unusual rate"]);
+    form.push(("confirm_rates", "yes"));
+    assert_has(&harness.post("finance", "/close-month", &form).await, &["2026-000002"]);
 }
 
 #[tokio::test]
