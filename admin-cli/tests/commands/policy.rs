@@ -58,6 +58,22 @@ async fn a_policy_is_exported_planned_and_applied() {
 }
 
 #[tokio::test]
+async fn a_tld_does_not_become_free_by_omission() {
+    let node = Node::start().await;
+    let prices = r#"currencies = ["EUR"]
+        price = [{ currency = "EUR", create = "9.00", renew = "9.00", transfer = "9.00", restore = "9.00" }]"#;
+    write(&node, &format!("zone = \"shop\"\n{prices}"), "", "");
+    apply(&node).await;
+
+    write(&node, "zone = \"shop\"\n", "", "");
+    let plan = run_on(&node, PLAN).await;
+    assert_eq!(plan.status, 1);
+    assert_contains(&(plan.out + &plan.err), &["currencies and price are missing"]);
+    write(&node, "zone = \"shop\"\ncurrencies = []\n", "", "");
+    apply(&node).await;
+}
+
+#[tokio::test]
 async fn a_tld_is_created_closed_or_with_a_warning() {
     let node = Node::start().await;
     let warning = "Warning: The TLD is open and free";

@@ -32,6 +32,13 @@ pub(crate) fn find(
     );
 
     let Some(old) = old else { return Ok(diagnostics) };
+    // Prices without their currencies have an error of their own.
+    if old.is_priced() && new.price.is_empty() && !file.has("currencies") && file.is_parsed("currencies") {
+        let message = "currencies and price are missing: copy them from `tld export`, or write currencies = [] to \
+                       make the TLD free";
+        diagnostics.push(FileDiagnostic::at(1, message.to_owned()));
+    }
+
     if (old.icann || new.icann || by.ensure_reason().is_err())
         && !is_sandbox
         && file.is_parsed("price")
