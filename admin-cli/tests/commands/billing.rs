@@ -148,7 +148,7 @@ async fn the_entries_of_a_statement_name_their_currency() {
 async fn a_statement_has_only_the_entries_of_its_period() {
     let node = start().await;
     for reference in ["January", "February", "March"] {
-        run_line(&node, &format!("billing pay alpha 5.00_EUR --reference {reference}")).await;
+        run_line(&node, &format!("billing pay alpha 5.00_EUR --reference {reference} --force")).await;
         node.advance_ms(31 * 86_400_000);
     }
     let period = "billing statement alpha EUR --since 2027-02-01 --before 2027-03-01";
@@ -191,26 +191,52 @@ async fn a_payers_text_posts_nothing_and_an_unbalanced_statement_waits() {
 }
 
 #[tokio::test]
-async fn a_likely_duplicate_names_the_known_payment() {
+async fn a_likely_duplicate_is_refused_and_names_the_known_payment() {
     let node = start().await;
     run_line(&node, "billing pay alpha 5.00_EUR --reference B7001").await;
     let known = "B7001 is posted as 5.00 EUR from alpha";
     let again = run_on(&node, &["billing", "pay", "alpha", "5.00 EUR", "--reference", "B7001"]).await;
     assert!(again.status == 1 && again.err.contains(known), "{}", again.err);
 
-    let warns =
-        async |payment: &str| run_line(&node, &format!("billing pay {payment}")).await.contains(known);
-    assert!(warns("alpha 5.00_EUR --reference cash --dry-run").await);
-    assert!(warns("beta 5.00_EUR --reference B7001-2").await);
-    assert!(!warns("beta 5.00_EUR --reference B70011").await);
+    let is_refused = async |payment: &str| {
+        let mut words = vec!["billing".to_owned(), "pay".to_owned()];
+        words.extend(payment.split(' ').map(|word| word.replace('_', " ")));
+        let output = run_on(&node, &Vec::from_iter(words.iter().map(String::as_str))).await;
+        assert_eq!(output.status != 0, output.err.contains(known), "{}", output.err);
+        output.status != 0
+    };
+    assert!(is_refused("alpha 5.00_EUR --reference cash --dry-run").await);
+    assert!(is_refused("beta 5.00_EUR --reference B7001-2").await);
+    assert!(!is_refused("beta 5.00_EUR --reference B70011").await);
 
     node.advance_ms(11 * 86_400_000);
-    assert!(!warns("alpha 6.00_EUR --reference B7001-3").await);
-    assert!(!warns("alpha 5.00_EUR --reference cash --dry-run").await);
-    assert!(warns("alpha 5.00_EUR --reference B7001-4 --dry-run").await);
+    assert!(!is_refused("alpha 6.00_EUR --reference B7001-3").await);
+    assert!(!is_refused("alpha 5.00_EUR --reference cash --dry-run").await);
+    assert!(is_refused("alpha 5.00_EUR --reference B7001-4 --dry-run").await);
 
     run_line(&node, "billing reverse alpha B7001 --reason mistake").await;
     assert!(!run_line(&node, "billing pay alpha 5.00_EUR --reference B7001-4").await.contains("Warning"));
+}
+
+#[tokio::test]
+async fn a_repeated_credit_or_file_is_posted_only_with_force() {
+    let node = start().await;
+    fs::write(node.data_dir().join("credits.csv"), "alpha,7.00,EUR").unwrap();
+    fs::write(node.data_dir().join("paid.csv"), "alpha,1.00,EUR,B1\nalpha,1.00,EUR,B2").unwrap();
+    fs::write(node.data_dir().join("again.csv"), "alpha,1.00,EUR,B3").unwrap();
+    run_line(&node, "billing adjust alpha 7.00EUR --reason outage").await;
+    run_line(&node, "billing pay --file paid.csv").await;
+
+    for line in [
+        "billing adjust alpha 7.00EUR --reason outage",
+        "billing adjust --file credits.csv --reason outage",
+        "billing pay --file again.csv",
+    ] {
+        let output = run_on(&node, &Vec::from_iter(line.split(' '))).await;
+        assert!(output.status == 1 && output.err.contains("may be a duplicate"), "{line}: {}", output.err);
+        run_line(&node, &format!("{line} --force")).await;
+    }
+    assert!(run_line(&node, "billing accounts alpha").await.contains(" 24.00 EUR"));
 }
 
 #[tokio::test]
@@ -233,7 +259,13 @@ async fn a_transaction_is_reversed_by_its_bank_reference_wherever_it_is_posted()
     );
 
     run_line(&node, "billing pay beta 500.00_EUR --reference by_hand").await;
-    assert!(run_line(&node, "billing assign 1 beta").await.contains("by hand is posted as 500.00 EUR"));
+    let refused = run_on(&node, &["billing", "assign", "1", "beta"]).await;
+    assert!(
+        refused.status == 1 && refused.err.contains("by hand is posted as 500.00 EUR"),
+        "{}",
+        refused.err
+    );
+    run_line(&node, "billing assign 1 beta --force").await;
     let again = run_on(&node, &["billing", "pay", "beta", "500.00 EUR", "--reference", "B7001"]).await;
     assert!(again.err.contains("is posted as 500.00 EUR from beta"), "{}", again.err);
 }

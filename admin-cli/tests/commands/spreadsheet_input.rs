@@ -82,7 +82,8 @@ async fn payments_are_posted_as_spreadsheets_save_them() {
     ];
     for (content, booked) in files {
         assert_ends(
-            &with_file(&node, PAY, content).await,
+            // Some files repeat the amount of an earlier one.
+            &with_file(&node, &[PAY, &["--force"]].concat(), content).await,
             0,
             &[&format!("{} payments are posted", booked.len())],
         );

@@ -70,7 +70,7 @@ impl History {
         let amount = format!("{} {currency}", decimal(cents));
         self.node
             .request::<PostEntry>(
-                json!({"registrar": registrar, "amount": amount, "of": of, "reason": "fee"}),
+                json!({"registrar": registrar, "amount": amount, "of": of, "reason": "fee", "force": true}),
             )
             .await;
     }
@@ -111,7 +111,9 @@ impl History {
 
     async fn assign(&self, transaction: u64, registrar: &str) {
         self.node
-            .request::<AssignTransaction>(json!({"transaction": transaction, "registrar": registrar}))
+            .request::<AssignTransaction>(
+                json!({"transaction": transaction, "registrar": registrar, "force": true}),
+            )
             .await;
     }
 

@@ -1,7 +1,10 @@
 //! Lists the transactions from bank statements, and assigns those that wait for staff.
 
 use super::{invoices::original_number, registrar_accounts::ensure_own_currency};
-use crate::{ApiError, Context, Mutation, Open, Prepared, Query, context::scan};
+use crate::{
+    ApiError, Context, Mutation, Open, Prepared, Query, context::scan,
+    dry_run::repeated_entries::ensure_no_duplicate,
+};
 use clap::Args;
 use finance::DoubtKind;
 use registry::{
@@ -193,6 +196,10 @@ pub struct AssignTransaction {
     #[serde(default)]
     #[arg(long = "invoice", value_name = "NUMBER")]
     pub invoices: Vec<String>,
+    /// Post it even if it looks like a duplicate
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[arg(long)]
+    pub force: bool,
 }
 
 impl Mutation for AssignTransaction {
@@ -206,7 +213,11 @@ impl Mutation for AssignTransaction {
             self.invoices.iter().map(|text| original_number(&view, text)).collect::<Result<_, _>>()?;
         let assign =
             billing::BankAssign { transaction: self.transaction, registrar: Some(self.registrar), invoices };
-        Ok(Prepared::new(Command::BankAssign(assign)))
+        let command = Command::BankAssign(assign);
+        if !self.force {
+            ensure_no_duplicate(&view, &command)?;
+        }
+        Ok(Prepared::new(command))
     }
 }
 

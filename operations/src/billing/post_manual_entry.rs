@@ -3,7 +3,7 @@
 use super::{invoices::original_number, parse_amount::parse_amount};
 use crate::{
     ApiError, ApiErrorKind, Context, Mutation, Prepared, SubmittedCommand, Workflow, context::scan,
-    operation::MutationReply,
+    dry_run::repeated_entries::ensure_no_duplicate, operation::MutationReply,
 };
 use registry::{
     Actor, Command, Outcome, Timestamp, billing,
@@ -29,6 +29,9 @@ pub struct PostEntry {
     pub invoice: Option<String>,
     /// Why this is done. The journal keeps it, and statements show it.
     pub reason: String,
+    /// Post it even if it looks like a duplicate.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub force: bool,
 }
 
 impl Mutation for PostEntry {
@@ -47,7 +50,12 @@ impl Mutation for PostEntry {
             corrects: of,
             invoice,
         };
-        Ok(Prepared::with_optional_reason(Command::ManualEntry(entry), self.reason))
+
+        let command = Command::ManualEntry(entry);
+        if !self.force {
+            ensure_no_duplicate(&context.view().await?, &command)?;
+        }
+        Ok(Prepared::with_optional_reason(command, self.reason))
     }
 }
 
@@ -59,6 +67,9 @@ pub struct PostEntries {
     pub entries: Vec<NewEntry>,
     /// Why this is done. The journal keeps it, and statements show it.
     pub reason: String,
+    /// Post them even if one looks like a duplicate.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub force: bool,
 }
 
 impl PostEntries {
@@ -80,9 +91,12 @@ impl PostEntries {
 }
 
 impl Mutation for PostEntries {
-    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
-        let batch = billing::ManualEntryBatch { entries: self.parse()? };
-        Ok(Prepared::with_optional_reason(Command::ManualEntryBatch(batch), self.reason))
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        let command = Command::ManualEntryBatch(billing::ManualEntryBatch { entries: self.parse()? });
+        if !self.force {
+            ensure_no_duplicate(&context.view().await?, &command)?;
+        }
+        Ok(Prepared::with_optional_reason(command, self.reason))
     }
 }
 

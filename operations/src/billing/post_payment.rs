@@ -4,7 +4,10 @@ use super::{
     KnownPayment, normalize_bank_reference, parse_amount::parse_amount,
     registrar_accounts::ensure_own_currency,
 };
-use crate::{ApiError, ApiErrorKind, Context, Mutation, Prepared, Query, Receipt, Workflow, context::scan};
+use crate::{
+    ApiError, ApiErrorKind, Context, Mutation, Prepared, Query, Receipt, Workflow, context::scan,
+    dry_run::repeated_entries::ensure_no_duplicate,
+};
 use registry::{Actor, Command, Outcome, Refusal, Timestamp, billing, engine::apply};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -26,6 +29,9 @@ pub struct PostPayment {
     /// The day on which the bank booked it, such as `2027-03-01`. The default is today.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub day: Option<String>,
+    /// Post it even if it looks like a duplicate.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub force: bool,
 }
 
 impl PostPayment {
@@ -99,7 +105,13 @@ fn payment_command(view: &View, payment: PostPayment) -> Result<billing::RecordP
     ensure_own_currency(view, &payment.registrar, money.currency)?;
     let day = payment.day.as_deref().map(crate::parse_day).transpose();
     let day = day.map_err(|error| ApiError::bad_request("day", error.to_string()))?;
-    Ok(billing::RecordPayment { registrar: payment.registrar, money, reference, day })
+    let record = billing::RecordPayment { registrar: payment.registrar, money, reference, day };
+
+    // The rule refuses a known reference as `exists`, which callers need to repeat their files.
+    if !payment.force && KnownPayment::by_reference(view, money.currency, &record.reference)?.is_none() {
+        ensure_no_duplicate(view, &Command::RecordPayment(record.clone()))?;
+    }
+    Ok(record)
 }
 
 fn check_payment(view: &View, by: &Actor, payment: PostPayment, now: Timestamp) -> Result<(), ApiError> {

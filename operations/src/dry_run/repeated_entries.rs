@@ -1,6 +1,6 @@
 //! Finds money that staff are about to move a second time.
 
-use crate::{Caveat, KnownPayment};
+use crate::{ApiError, ApiErrorKind, Caveat, KnownPayment};
 use registry::{
     Command, Timestamp,
     auth::approval,
@@ -17,6 +17,19 @@ use storage::{StorageError, View};
 const ENTRIES_SEARCHED_MAX: usize = 20_000;
 /// How many repeated entries of a list, and how many equal requests, get a warning.
 const WARNINGS_MAX: usize = 20;
+
+/// Refuses a command that probably moves money a second time.
+pub(crate) fn ensure_no_duplicate(view: &View, command: &Command) -> Result<(), ApiError> {
+    let mut found = caveats(view, command)?;
+    // Of two equal requests for a payment, the rules post only one.
+    if matches!(command, Command::RecordPayment(_) | Command::BankAssign(_)) {
+        found.retain(|caveat| !matches!(caveat, Caveat::EqualRequest(_)));
+    }
+
+    let Some(first) = found.first() else { return Ok(()) };
+    let message = format!("{first} To post it anyway, add --force");
+    Err(ApiError::new(ApiErrorKind::Refused, "likely_duplicate", message))
+}
 
 /// The warnings for a command that moves money, or for the grant of one. None for other commands.
 pub(crate) fn caveats(view: &View, command: &Command) -> Result<Vec<Caveat>, StorageError> {

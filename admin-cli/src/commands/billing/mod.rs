@@ -210,6 +210,9 @@ pub struct PayArgs {
     /// Payments as lines of a file, "-" for standard input
     #[arg(long, value_name = "FILE", conflicts_with = "registrar")]
     file: Option<PathBuf>,
+    /// Post it even if it looks like a duplicate
+    #[arg(long)]
+    force: bool,
 }
 
 #[derive(Debug, Args)]
@@ -233,6 +236,9 @@ pub struct AdjustArgs {
     /// The reason, kept in the journal and shown in the statement
     #[arg(long, value_name = "TEXT")]
     reason: String,
+    /// Post it even if it looks like a duplicate
+    #[arg(long)]
+    force: bool,
 }
 
 impl BillingCommand {
@@ -319,15 +325,13 @@ impl InvoiceArgs {
 
 impl AdjustArgs {
     async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
-        let reason = self.reason;
-        let posted = match (self.registrar, self.amount) {
+        let AdjustArgs { registrar, amount, of, invoice, file, reason, force } = self;
+        let posted = match (registrar, amount) {
             (Some(registrar), Some(amount)) => {
-                client
-                    .call(&PostEntry { registrar, amount, of: self.of, invoice: self.invoice, reason })
-                    .await?
+                client.call(&PostEntry { registrar, amount, of, invoice, reason, force }).await?
             }
             _ => {
-                posting_files::post_manual_entries(client, &self.file.unwrap_or_else(|| "-".into()), reason)
+                posting_files::post_manual_entries(client, &file.unwrap_or_else(|| "-".into()), reason, force)
                     .await?
             }
         };
@@ -346,10 +350,11 @@ impl PayArgs {
         if let (Some(registrar), Some(amount), Some(reference)) =
             (self.registrar, self.amount, self.reference)
         {
-            let receipt = client.call(&PostPayment { registrar, amount, reference, day: self.day }).await?;
+            let payment = PostPayment { registrar, amount, reference, day: self.day, force: self.force };
+            let receipt = client.call(&payment).await?;
             return CommandOutput::receipt(&receipt, "posted");
         }
-        posting_files::post_payments(client, &self.file.unwrap_or_else(|| "-".into())).await
+        posting_files::post_payments(client, &self.file.unwrap_or_else(|| "-".into()), self.force).await
     }
 }
 

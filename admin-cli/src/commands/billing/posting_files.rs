@@ -91,7 +91,7 @@ fn has_lost_digits(reference: &str) -> bool {
     reference.split_once("E+").is_some_and(|(digits, exponent)| is_number(digits) && is_number(exponent))
 }
 
-fn read_payments(file: &Path) -> Result<Vec<(u64, PostPayment)>, CliError> {
+fn read_payments(file: &Path, force: bool) -> Result<Vec<(u64, PostPayment)>, CliError> {
     let mut seen = BTreeMap::new();
     table_file::read(file, &layout(&[REFERENCE, DAY]), NOTHING_POSTED, |row| {
         let Some((registrar, money)) = parse_row(file, row)? else { return Ok(None) };
@@ -110,7 +110,7 @@ fn read_payments(file: &Path) -> Result<Vec<(u64, PostPayment)>, CliError> {
         }
 
         let day = parse_day(row.get("day"))?;
-        Ok(Some((row.line, PostPayment { registrar, amount: money.to_string(), reference, day })))
+        Ok(Some((row.line, PostPayment { registrar, amount: money.to_string(), reference, day, force })))
     })
 }
 
@@ -145,8 +145,8 @@ async fn validate_payments(
 }
 
 /// Posts the payments of a file. Those that are posted already are skipped, so it can be repeated.
-pub async fn post_payments(client: &Client, file: &Path) -> Result<CommandOutput, CliError> {
-    let payments = read_payments(file)?;
+pub async fn post_payments(client: &Client, file: &Path, force: bool) -> Result<CommandOutput, CliError> {
+    let payments = read_payments(file, force)?;
     validate_payments(client, file, &payments).await?;
     let mut posted = 0;
     let mut known = 0;
@@ -155,7 +155,8 @@ pub async fn post_payments(client: &Client, file: &Path) -> Result<CommandOutput
     let mut progress = output::Progress::default();
     for (line, pay) in &payments {
         progress.show(&format!("{} of {} payments", posted + known + waiting, payments.len()));
-        match client.call(pay).await {
+        // Each was compared with the ledger above. Two rows of one file with the same amount are two payments.
+        match client.call(&PostPayment { force: true, ..pay.clone() }).await {
             Ok(receipt) => {
                 posted += 1;
                 for warning in &receipt.warnings {
@@ -197,6 +198,7 @@ pub async fn post_manual_entries(
     client: &Client,
     file: &Path,
     reason: String,
+    force: bool,
 ) -> Result<EntryPosted, CliError> {
     let problem = "belongs to payments: post those with `billing pay --file`, or remove the column";
     let layout = layout(&[ENTRY]).refuse_columns(&["reference"], problem);
@@ -214,7 +216,7 @@ pub async fn post_manual_entries(
     })?;
 
     let (lines, entries): (Vec<u64>, _) = rows.into_iter().unzip();
-    client.call(&PostEntries { entries, reason }).await.map_err(|mut error| {
+    client.call(&PostEntries { entries, reason, force }).await.map_err(|mut error| {
         // the node counts entries, not lines
         if let CallError::Failed(failure) = &mut error
             && let Some(number) = failure.entry

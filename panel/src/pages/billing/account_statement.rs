@@ -578,8 +578,9 @@ pub async fn change(ctx: RequestContext) -> PageResult {
         if let Some(known) = KnownPayment::by_reference(&ctx.view, amount.currency, &reference)? {
             return Ok(PageResponse::InvalidForm(Box::new(page.alert(known_payment::error(&ctx, &known)))));
         }
-        let payment =
-            PostPayment { registrar, amount: amount.to_string(), reference, day: day.map(Timestamp::date) };
+        let day = day.map(Timestamp::date);
+        // The review names a likely duplicate before the user confirms.
+        let payment = PostPayment { registrar, amount: amount.to_string(), reference, day, force: true };
         return preview::propose(&ctx, with_reason(&ctx, payment), dialog("payment-title"), Some(*page))
             .await;
     }

@@ -277,5 +277,6 @@ pub async fn refund(ctx: RequestContext) -> PageResult {
     }
     let title = ctx.t_args("refund-title", &[("n", entries.len().into())]);
     let dialog = Dialog::new(title, ctx.t("refund-button"), done);
-    preview::propose(&ctx, PostEntries { entries, reason }, dialog, Some(page)).await
+    // The review names a likely duplicate before the user confirms.
+    preview::propose(&ctx, PostEntries { entries, reason, force: true }, dialog, Some(page)).await
 }

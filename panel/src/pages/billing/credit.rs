@@ -59,6 +59,14 @@ pub async fn submit(ctx: RequestContext) -> PageResult {
     let done = format!("{}?in={}", account_path(&ctx), amount.currency);
     let title = command_title::text(&ctx, &operations::command_title::manual_entry(handle, amount), handle);
     let dialog = Dialog::new(title.unwrap_or_default(), ctx.t("credit-post"), done);
-    let entry = PostEntry { registrar: handle.into(), amount: amount.to_string(), of: None, invoice, reason };
+    // The review names a likely duplicate before the user confirms.
+    let entry = PostEntry {
+        registrar: handle.into(),
+        amount: amount.to_string(),
+        of: None,
+        invoice,
+        reason,
+        force: true,
+    };
     preview::propose(&ctx, entry, dialog.explain(ctx.t("credit-text")), Some(page)).await
 }

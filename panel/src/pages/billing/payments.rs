@@ -334,7 +334,8 @@ pub async fn assign(ctx: RequestContext) -> PageResult {
     let page = transaction_page(&ctx, transaction, &one)?;
     let mut words = AssignForm::parse(&ctx)?.target.into_iter();
     let registrar = words.next().ok_or_else(|| page.error_at("target", ctx.t("billing-assign-nothing")))?;
-    let request = AssignTransaction { transaction, registrar, invoices: words.collect() };
+    // The review names a likely duplicate before the user confirms.
+    let request = AssignTransaction { transaction, registrar, invoices: words.collect(), force: true };
     preview::propose(&ctx, request, dialog(&ctx, "billing-assign", transaction), Some(page)).await
 }
 
