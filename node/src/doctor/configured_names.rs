@@ -5,7 +5,7 @@ use config::{CertificateSource, ClusterFile};
 use registry::DomainName;
 use std::collections::BTreeSet;
 
-pub(super) fn of(file: &ClusterFile) -> BTreeSet<DomainName> {
+pub(crate) fn of(file: &ClusterFile) -> BTreeSet<DomainName> {
     let mut hosts: Vec<String> = file.epp_public_address.iter().map(|it| it.host().to_string()).collect();
     let mut urls: Vec<&str> = file.panel_url().into_iter().chain(file.terms.url.as_deref()).collect();
     urls.extend(file.service.iter().map(|service| service.url.as_str()));

@@ -5,7 +5,7 @@
 
 mod addresses;
 mod certificates;
-mod configured_names;
+pub(crate) mod configured_names;
 mod job;
 mod peers;
 mod public_services;

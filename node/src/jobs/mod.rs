@@ -20,6 +20,7 @@ mod inbox_mail;
 mod index_build;
 mod log_purge;
 pub mod monthly_figures;
+mod own_names;
 mod readiness_check;
 mod record_members;
 mod reencrypt;
@@ -37,6 +38,7 @@ pub use zone::dns_checks::DnsChecks;
 use crate::{
     consensus::{RaftNode, may_act_externally},
     dev_mode::{CLUSTER_NAME, DevMode},
+    doctor::configured_names,
     health::Readiness,
     keys::KeyRing,
     metrics::NodeMetrics,
@@ -135,6 +137,7 @@ impl Jobs {
         tasks.spawn(self.clone().count_figures());
         tasks.spawn(self.clone().copy_contacts());
         tasks.spawn(self.clone().build_indexes());
+        tasks.spawn(self.clone().reserve_own_names(configured_names::of(file)));
         tasks.spawn(self.clone().run_bulk_jobs());
         tasks.spawn(self.clone().apply_retention());
         self.start_feeds(tasks, file);
