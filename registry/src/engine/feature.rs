@@ -280,6 +280,7 @@ features! {
     SafeDefaults = 10, "A raise replaces the former defaults that staff don't keep, and ends the notes about the upgrade.";
     ReservationsKeepNotes = 10, "A name that is reserved or blocked without a note keeps the note that it has.";
     RegistrarsKeepAnOwner = 10, "The last of a registrar's users who can manage users can't give that up.";
+    RedemptionOutlastsSuspension = 10, "A redemption period does not end while the domain's registrar is suspended or frozen.";
     EndedMonthsKeepTheirTax = 10,
         "What pays a month that had ended on the day of the payment is no advance, and no invoice deducts an advance of a \
          later month.";

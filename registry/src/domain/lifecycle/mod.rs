@@ -12,6 +12,7 @@ pub(crate) mod grace_periods;
 pub(crate) mod loss_warning;
 pub(crate) mod releases;
 pub(crate) mod safeguards;
+mod suspended_sponsor;
 
 use super::{Domain, PendingCreate, TransferStatus, find_without_hosts, variant_sets, write};
 use crate::{
@@ -167,6 +168,13 @@ pub(crate) fn run_task(
 
     if old.stage == DomainStage::Active && crate::restriction::yield_at_expiry(ctx, name, old)? {
         return Ok(TaskName::UrsExpiry);
+    }
+
+    if let DomainStage::Redemption { deleted_by, .. } = &old.stage
+        && let Some(stage) = suspended_sponsor::extended_redemption(ctx, &tld, old, deleted_by)?
+    {
+        write(ctx, name, Some(old), Some(&mut Domain { stage, ..old.clone() }))?;
+        return Ok(TaskName::Defer);
     }
 
     match (&old.stage, tld.policy.at_expiry) {
@@ -332,7 +340,10 @@ fn auto_delete(
         new.safeguards.has_missed_report = Feature::RepeatedRestoresRenew.is_on(ctx)?;
     }
 
-    let stage = stage_after_delete(ctx, &tld.policy, &new, deleted_by);
+    let mut stage = stage_after_delete(ctx, &tld.policy, &new, deleted_by.clone());
+    if tld.policy.redemption_days == 0 {
+        stage = suspended_sponsor::extended_redemption(ctx, tld, old, &deleted_by)?.or(stage);
+    }
     // before any notification: this may take several steps
     if stage.is_none() && !host::unlink_subordinates(ctx, name)? {
         return Ok(TaskName::PurgeHosts);

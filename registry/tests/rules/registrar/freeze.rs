@@ -9,7 +9,7 @@ use crate::{
     fixture::*,
     refusals::{
         Case,
-        domain_lifecycle::{transfer, valid_proof},
+        domain_lifecycle::{delete, transfer, valid_proof},
     },
     zone::delegations::cds,
 };
@@ -17,7 +17,7 @@ use registry::{
     Actor, Command, Outcome, Refusal, Reply,
     auth::{self, Role, api_token},
     contact::{self, ContactCreate, ContactTransfer},
-    domain::{self, DomainCreate, TransferOp, TransferStatus},
+    domain::{self, DomainCreate, DomainStage, TransferOp, TransferStatus},
     engine::event::Event,
     mail::MailNoticeKind,
     registrar::{self, RegistrarFreeze, RegistrarUnfreeze},
@@ -281,7 +281,7 @@ fn an_expired_domain_is_listed_until_its_purge_unless_its_registrar_deletes_it()
         fixture.done(&ALPHA, create(DomainCreate { period: years(2), ..domain("later.example") }));
         fixture.done(&BETA, create(domain("foreign.example")));
         fixture.advance(360 * DAY);
-        fixture.done(&ALPHA, crate::refusals::domain_lifecycle::delete("unwanted.example"));
+        fixture.done(&ALPHA, delete("unwanted.example"));
 
         for (days, is_deleted) in [(1, None), (5, Some(false)), (10, Some(true)), (60, None)] {
             fixture.advance(days * DAY);
@@ -297,5 +297,39 @@ fn an_expired_domain_is_listed_until_its_purge_unless_its_registrar_deletes_it()
                 fixture.tick(100);
             }
         }
+    }
+}
+
+#[test]
+fn no_redemption_period_ends_while_its_registrar_is_locked_out() {
+    let without_redemption = Policy {
+        at_expiry: AtExpiry::Hold,
+        auto_renew_grace_days: 0,
+        redemption_days: 0,
+        ..Policy::default()
+    };
+    for (level, is_kept) in [(9, false), (10, true)] {
+        let fixture = Fixture::at_level(level);
+        let stage_after = |days: i64, text: &str| {
+            fixture.advance(days * DAY);
+            fixture.tick(100);
+            domain::by_name(&fixture.view(), &name(text)).unwrap().map(|found| found.stage)
+        };
+        let is_redeemable = |stage| matches!(stage, Some(DomainStage::Redemption { .. }));
+        for text in ["stolen.example", "seized.example", "lapsed.example"] {
+            fixture.done(&ALPHA, create(domain(text)));
+        }
+        fixture.advance(10 * DAY);
+        fixture.done(&ALPHA, delete("stolen.example"));
+        fixture.done(&operator().with_reason("court order"), delete("seized.example"));
+        fixture.operate(freeze("alpha"));
+
+        assert_eq!(is_redeemable(stage_after(100, "stolen.example")), is_kept);
+        assert_eq!(stage_after(0, "seized.example"), None);
+        fixture.operate(set_policy(&fixture, "example", without_redemption.clone()));
+        assert_eq!(is_redeemable(stage_after(400, "lapsed.example")), is_kept);
+
+        fixture.operate(unfreeze("alpha", false));
+        assert_eq!(stage_after(40, "stolen.example"), None);
     }
 }
