@@ -70,7 +70,7 @@ impl History {
         let amount = format!("{} {currency}", decimal(cents));
         self.node
             .request::<PostEntry>(
-                json!({"registrar": registrar, "amount": amount, "of": of, "reason": "fee"}),
+                json!({"registrar": registrar, "amount": amount, "of": of, "reason": "fee", "force": true}),
             )
             .await;
     }
@@ -111,7 +111,9 @@ impl History {
 
     async fn assign(&self, transaction: u64, registrar: &str) {
         self.node
-            .request::<AssignTransaction>(json!({"transaction": transaction, "registrar": registrar}))
+            .request::<AssignTransaction>(
+                json!({"transaction": transaction, "registrar": registrar, "force": true}),
+            )
             .await;
     }
 
@@ -160,8 +162,10 @@ impl History {
 
     async fn close(&mut self, month: Month) {
         let rates = json!({"USD": format!("0.{}", self.rng.between(850_000, 999_999))});
-        let closed =
-            self.node.request::<CloseMonth>(json!({"month": month.to_string(), "rates": rates})).await;
+        let closed = self
+            .node
+            .request::<CloseMonth>(json!({"month": month.to_string(), "rates": rates, "force": true}))
+            .await;
         assert_eq!(closed.held, [""; 0]);
     }
 
