@@ -246,6 +246,14 @@ impl NodeControl for NodeController {
         Ok(self.backups.status().await?)
     }
 
+    async fn running_relative(&self) -> Option<String> {
+        // The location may have been lost with the old site, and must not keep the registry closed.
+        self.backups.running_relative().await.unwrap_or_else(|reason| {
+            tracing::warn!(%reason, "it is unknown whether another cluster of this registry still runs");
+            None
+        })
+    }
+
     fn start_data_check(&self) -> Result<(), ControlError> {
         self.data_checker.request();
         Ok(())

@@ -198,6 +198,11 @@ pub trait NodeControl: Send + Sync {
         Err("this node makes no backups".into())
     }
 
+    /// The ID of another cluster of this registry, if the backups show that it still runs.
+    async fn running_relative(&self) -> Option<String> {
+        None
+    }
+
     /// Starts a check of this node's state, after the one that is running.
     fn start_data_check(&self) -> Result<(), ControlError> {
         Err("this node checks no data".into())

@@ -71,7 +71,8 @@ pub use restore::{RestoreOptions, restore, restore_with};
 pub use restore_loss::{Repetition, TakenBack};
 pub use select_cluster::{ClusterSelector, SelectedCluster, select};
 pub use succession::{
-    Rival, RivalCheck, Successor, SuccessorCause, choose_cluster, is_settled, settle, successors,
+    Rival, RivalCheck, Successor, SuccessorCause, choose_cluster, is_settled, running_relative, settle,
+    successors,
 };
 pub use trial_restore::{load_state, newest_state, test_restore};
 pub use verify::{BackupVerification, verify};

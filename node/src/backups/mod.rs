@@ -121,6 +121,8 @@ pub struct BackupService {
     /// The tasks that an observation leaves running.
     listing: SingleTask,
     rival_search: SingleTask,
+    /// The registry's time when this node started.
+    started: Timestamp,
 }
 
 #[derive(Debug, Default)]
@@ -226,6 +228,7 @@ impl BackupService {
             rival_check: tokio::sync::Mutex::default(),
             listing: SingleTask::default(),
             rival_search: SingleTask::default(),
+            started: registry::Backend::now(&jobs.cluster),
         });
 
         if let Some(config) = &file.backup {

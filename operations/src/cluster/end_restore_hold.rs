@@ -2,6 +2,7 @@
 
 use super::background_job_status::published_zones;
 use crate::{ApiError, ApiErrorKind, Context, Mutation, Prepared, Workflow};
+use clap::Args;
 use registry::{
     Command,
     engine::tables::OUTBOX,
@@ -15,26 +16,42 @@ use serde::{Deserialize, Serialize};
 use storage::Read;
 
 /// Ends the hold after a restore: zone changes and mail go out again.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct ResumeJobs {}
+pub struct ResumeJobs {
+    /// Release this cluster even if the one that it was restored from still runs
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[arg(long)]
+    pub force: bool,
+}
 
 impl Mutation for ResumeJobs {
-    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        if !self.force && restore_hold::since(&context.view().await?)?.is_some() {
+            ensure_no_original_runs(context).await?;
+        }
         Ok(Prepared::new(Command::RestoreHold(RestoreHold { is_on: false })))
     }
 }
 
 /// Discards the changes that are on hold after a restore. Zones stay frozen as last published.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct DiscardHeldEffects {}
+pub struct DiscardHeldEffects {
+    /// Release this cluster even if the one that it was restored from still runs
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[arg(long)]
+    pub force: bool,
+}
 
 impl Workflow for DiscardHeldEffects {
     async fn execute(self, context: &Context) -> Result<HeldEffectsDiscarded, ApiError> {
         if restore_hold::since(&context.view().await?)?.is_none() {
             let message = "this cluster is not on restore hold, so there is nothing to discard";
             return Err(ApiError::new(ApiErrorKind::Refused, "nothing_to_do", message));
+        }
+        if !self.force {
+            ensure_no_original_runs(context).await?;
         }
 
         let zones = published_zones(&context.view().await?)?;
@@ -58,6 +75,16 @@ impl Workflow for DiscardHeldEffects {
         let svtrid = context.write(Command::RestoreHold(RestoreHold { is_on: false })).await?.svtrid;
         Ok(HeldEffectsDiscarded { frozen, svtrid: svtrid.to_string() })
     }
+}
+
+/// A released copy would send mail and deposits beside the registry, and compete with its backups.
+async fn ensure_no_original_runs(context: &Context) -> Result<(), ApiError> {
+    let Some(other) = context.services().control.running_relative().await else { return Ok(()) };
+    let message = format!(
+        "cluster {other} of this registry has archived changes since this node started, so this cluster seems to be a \
+         copy. If it replaces that one, stop that one, and add --force"
+    );
+    Err(ApiError::new(ApiErrorKind::Refused, "original_running", message))
 }
 
 /// What was discarded.

@@ -242,7 +242,7 @@ fn a_clone_with_a_later_date_neither_stops_production_nor_spoils_its_backups() {
         registry.wait_logged("no backup is deleted until");
         drop(clone);
         for command in [
-            "namingo-admin backup prune --keep-days 0",
+            "namingo-admin backup prune --keep-days 0 --force",
             "namingo-admin backup verify",
             &with_files(&server.restore_command("")),
         ] {

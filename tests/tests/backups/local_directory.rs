@@ -153,8 +153,10 @@ fn restored_copy_writes_no_backup_until_released() {
     let own = || shell.json("namingo-admin backup list --config \"it's new/cluster.toml\"");
     registry.wait_until("the copy is the registry", || shell.json("namingo-admin backup list") == own());
     assert_ne!(own(), original);
+    let refusal = shell.try_run("namingo-admin backup prune --keep-days 3").unwrap_err();
+    assert!(refusal.contains("has keep_days = 30"), "{refusal}");
     // The configuration is that of the predecessor.
-    let refusal = shell.try_run("namingo-admin backup prune --keep-days 0").unwrap_err();
+    let refusal = shell.try_run("namingo-admin backup prune --keep-days 0 --force").unwrap_err();
     assert!(refusal.contains("Nothing was removed"), "{refusal}");
     let output = shell.run("namingo-admin backup verify");
     assert!(
@@ -162,6 +164,29 @@ fn restored_copy_writes_no_backup_until_released() {
         "{output}"
     );
     assert!(shell.restore("backup", "")["first_node"].as_u64() > Some(2));
+}
+
+#[test]
+fn a_copy_is_released_beside_its_original_only_with_force() {
+    let mut registry = TestCluster::start(1, 0);
+    let location = registry.data_dir.join("backup");
+    let shell = start_archiving(&mut registry, 1, location.to_str().unwrap());
+    let output = shell.run(
+        "mkdir new; sed 's|127.0.0.1|127.0.0.2|' cluster.toml > new/cluster.toml; \
+         namingo-admin backup restore --from backup --keys exported.keys --config new/cluster.toml",
+    );
+    let printed: Vec<&str> = output.lines().filter_map(|line| line.strip_prefix("  ")).collect();
+    let [start, status, resume] = printed[..] else { panic!("{output}") };
+    let _node = Process::spawn((shell.command)().arg(format!("exec {start}")));
+    registry.wait_until("the copy answers", || shell.try_run(status).is_ok());
+    let (instant, _) = change(&registry, 1, "meanwhile");
+    shell.wait_archived(&registry, &instant);
+
+    for command in [resume, &resume.replace("hold resume", "hold discard")] {
+        let refusal = shell.try_run(command).unwrap_err();
+        assert!(refusal.contains("seems to be a copy"), "{refusal}");
+    }
+    shell.run(&format!("{resume} --force"));
 }
 
 #[test]

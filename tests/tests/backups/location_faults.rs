@@ -193,7 +193,7 @@ fn play(behaviour: Behaviour) -> [String; 7] {
         "sed 's|data/cluster|data/new|' cluster.toml > new.toml; \
          namingo-admin backup restore --from {LOCATION} --keys recovery.keys --config new.toml --dry-run"
     ));
-    let prune = server.run("namingo-admin backup prune --keep-days 0");
+    let prune = server.run("namingo-admin backup prune --keep-days 0 --force");
 
     if behaviour == Behaviour::Late {
         // Each time, it asks for two markers.

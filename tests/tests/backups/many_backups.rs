@@ -79,7 +79,7 @@ fn a_check_reads_only_changed_manifests_and_misses_deleted_backups() {
     wait_for_finding(&deployment, ADMIN, "ok backup:");
 
     // The node's keep_days is longer than this, as if it had been raised since.
-    let pruned = deployment.run(". ./bucket.env; namingo-admin backup prune --keep-days 0");
+    let pruned = deployment.run(". ./bucket.env; namingo-admin backup prune --keep-days 0 --force");
     assert!(!pruned.contains("removed 0 backups"), "{pruned}");
     let findings = backup_findings(&deployment, ADMIN);
     assert!(findings.starts_with("ok backup:"), "{findings}");

@@ -79,7 +79,7 @@ fn a_replaced_cluster_waits_and_two_that_write_need_a_choice() {
     }
     let refusal = deployment.fail(DRY_RUN);
     assert!(refusal.contains("have written in both") && refusal.contains(&successor), "{refusal}");
-    let pruned = deployment.run("namingo-admin backup prune --keep-days 0 --config new.toml");
+    let pruned = deployment.run("namingo-admin backup prune --keep-days 0 --force --config new.toml");
     assert!(pruned.contains("removed"), "{pruned}");
 
     deployment.run(&format!("namingo-admin backup choose --cluster {successor}"));

@@ -89,6 +89,9 @@ pub enum BackupCommand {
         /// Keep what is needed to restore any second of the N days before the newest backup, and since
         #[arg(long, value_name = "N")]
         keep_days: u32,
+        /// Prune even if N is less than keep_days in the cluster's file
+        #[arg(long)]
+        force: bool,
     },
     /// Create a new cluster from a backup (works without a node).
     ///
@@ -212,7 +215,10 @@ impl BackupCommand {
             BackupCommand::Prune { source, .. } if source.history.is_some() => Err(CliError::Usage(
                 "pruning takes no --history; run `backup choose --history ID` first".into(),
             )),
-            BackupCommand::Prune { source, keep_days } => {
+            BackupCommand::Prune { source, keep_days, force } => {
+                if !force {
+                    source.ensure_retention(target, keep_days)?;
+                }
                 let (SelectedCluster { catalog, notice, .. }, own_id) =
                     source.select_with_own_id(target).await?;
                 let is_own =
@@ -308,6 +314,19 @@ impl BackupSourceArgs {
             ClusterSelector { cluster: self.cluster.as_deref(), configured: configured.as_deref(), at: None };
         let selected = backup::select(&self.location(target).await?, selector).await?;
         Ok((selected, configured))
+    }
+
+    /// Refuses to keep fewer days than the cluster's file does.
+    fn ensure_retention(&self, target: &TargetNode, keep_days: u32) -> Result<(), CliError> {
+        let path = target.cluster_file(self.config.as_deref());
+        match ClusterFile::load(&path).ok().and_then(|file| file.backup) {
+            Some(configured) if keep_days < configured.keep_days => Err(CliError::Failed(format!(
+                "{} has keep_days = {}, so nothing was removed. To keep fewer days anyway, add --force",
+                path.display(),
+                configured.keep_days
+            ))),
+            _ => Ok(()),
+        }
     }
 
     async fn location(&self, target: &TargetNode) -> Result<BackupLocation, CliError> {

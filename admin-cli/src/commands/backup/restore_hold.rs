@@ -20,10 +20,10 @@ pub enum RestoreHoldCommand {
     RaiseNumber(RaiseInvoiceNumber),
     /// Resume publishing zones, sending mail and making backups. Run this only on the live registry.
     #[command(after_long_help = "Example:\n  namingo-admin restore-hold resume")]
-    Resume,
+    Resume(ResumeJobs),
     /// Resume, but drop the waiting mail and webhooks. Zones stay as last published until you unfreeze them.
     #[command(after_long_help = "Example:\n  namingo-admin restore-hold discard")]
-    Discard,
+    Discard(DiscardHeldEffects),
 }
 
 impl RestoreHoldCommand {
@@ -38,8 +38,8 @@ impl RestoreHoldCommand {
                 let done = client.call(&request).await?;
                 CommandOutput::receipt(&done, &format!("the next number is {}", request.number))
             }
-            RestoreHoldCommand::Discard => {
-                let done = client.call(&DiscardHeldEffects {}).await?;
+            RestoreHoldCommand::Discard(request) => {
+                let done = client.call(&request).await?;
                 let text = match done.frozen.as_slice() {
                     [] => "no changes were waiting; zones, mail and backups are resumed".to_owned(),
                     frozen => {
@@ -52,8 +52,8 @@ impl RestoreHoldCommand {
                 };
                 CommandOutput::new(&done, command_hint::complete(&text))
             }
-            RestoreHoldCommand::Resume => {
-                let done = client.call(&ResumeJobs {}).await?;
+            RestoreHoldCommand::Resume(request) => {
+                let done = client.call(&request).await?;
                 CommandOutput::new(&done, format!("released (svTRID {})", done.svtrid))
             }
         }

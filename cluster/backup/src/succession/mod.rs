@@ -14,12 +14,14 @@
 
 mod activity;
 mod choice;
+mod release;
 mod rival_check;
 mod start;
 
 pub(crate) use activity::Obstacle;
 pub(crate) use choice::ClusterChoice;
 pub use choice::choose_cluster;
+pub use release::running_relative;
 pub use rival_check::{Rival, RivalCheck};
 pub use start::{Successor, SuccessorCause, is_settled, settle, successors};
 
