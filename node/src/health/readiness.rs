@@ -13,6 +13,8 @@ use std::sync::{
 pub struct Readiness {
     pub drain: Arc<Drain>,
     pub(super) has_open_ports: AtomicBool,
+    /// Whether WHOIS, DAS and RDAP are open. Without a leader, they open before the other services.
+    pub(super) has_open_queries: AtomicBool,
     /// `None` while the node has no data.
     replication: Mutex<Option<Replication>>,
     /// That of RDAP, if the node serves it over HTTPS.
@@ -53,6 +55,12 @@ impl Readiness {
     /// Whether the services are open.
     pub fn set_serving(&self, value: bool) {
         self.has_open_ports.store(value, Ordering::Release);
+        self.has_open_queries.store(value, Ordering::Release);
+    }
+
+    /// Notes that WHOIS, DAS and RDAP are open.
+    pub fn set_serving_queries(&self) {
+        self.has_open_queries.store(true, Ordering::Release);
     }
 
     /// Whether there is a leader with a majority.

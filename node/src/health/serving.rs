@@ -15,7 +15,7 @@ impl Readiness {
             return Err(NotServing::Drained);
         }
         let replication = self.replication().ok_or(NotServing::NoData)?;
-        if !self.has_open_ports.load(Ordering::Acquire) {
+        if !self.has_open_queries.load(Ordering::Acquire) {
             return Err(NotServing::PortsClosed);
         }
 
@@ -34,7 +34,12 @@ impl Readiness {
     }
 
     pub fn state(&self) -> MemberState {
-        self.check_serving(None).map_or_else(NotServing::state, |()| MemberState::Serving)
+        match self.check_serving(None) {
+            // It must not count as a node that can take over registrars.
+            Ok(()) if !self.has_open_ports.load(Ordering::Acquire) => MemberState::Starting,
+            Ok(()) => MemberState::Serving,
+            Err(reason) => reason.state(),
+        }
     }
 }
 

@@ -11,10 +11,10 @@ use std::{
 use storage::Read;
 use tokio::time::sleep;
 
-/// How long an edge waits for a leader. After that it serves its old data and says how old it is.
-const EDGE_LEADER_TIMEOUT: Duration = Duration::from_secs(5);
+/// How long a node waits for a leader. After that it answers the public from its old data, and says how old that is.
+const LEADER_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long it waits for the next entry from a leader that it hears.
-const EDGE_PROGRESS_TIMEOUT: Duration = Duration::from_secs(30);
+const PROGRESS_TIMEOUT: Duration = Duration::from_secs(30);
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// Bootstraps the cluster or joins it, unless this node is already a member.
@@ -47,45 +47,50 @@ fn initial_member(listed: &config::NodeSpec) -> InitialMember {
     InitialMember { role, raft: listed.addresses.raft.to_string() }
 }
 
-/// Waits until this node has applied everything that a leader confirms as committed after the start. So after a restart
-/// it never serves older data than before. If an edge finds no leader for a while, it serves the data that it has, if
-/// any.
-pub async fn catch_up(cluster: &RaftNode, role: config::ConfiguredRole) {
-    if role != config::ConfiguredRole::Edge {
-        return wait_until_current(cluster).await;
-    }
+/// How the wait for a leader has ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum CatchUp {
+    Current,
+    /// The node has data, which may be old.
+    Stalled,
+}
 
+/// Waits until this node is current, or has found no leader for a while. Without data, it goes on waiting.
+pub async fn catch_up(cluster: &RaftNode) -> CatchUp {
     tokio::select! {
         biased;
-        () = wait_until_current(cluster) => {}
+        () = wait_until_current(cluster) => CatchUp::Current,
         () = wait_until_stalled(cluster) => {
             // A leader that sends no entries is of no more use than none, so both cases have this message.
-            tracing::warn!("no leader is found; this edge serves what it has, and its answers may be old");
+            tracing::warn!("no leader is found; this node answers the public from what it has, which may be old");
+            CatchUp::Stalled
         }
     }
 }
 
-async fn wait_until_current(cluster: &RaftNode) {
+/// Waits until this node has applied everything that a leader confirms as committed after the start. It then never
+/// serves older data than before its restart.
+pub async fn wait_until_current(cluster: &RaftNode) {
     // The read itself waits for a leader, so the loop needs no pause.
     while let Err(reason) = cluster.view(Freshness::Linearizable).await {
         tracing::info!(%reason, "waiting to catch up");
     }
 }
 
-/// Completes when an edge has data, and can't expect more soon: it hears no leader, or one that sends no entries.
+/// Completes when a node has data, and can't expect more soon: it hears no leader, or one that sends no entries.
 async fn wait_until_stalled(cluster: &RaftNode) {
     while cluster.store().view().header().is_new() {
         sleep(Duration::from_secs(1)).await;
     }
 
-    // An edge that applies entries has a leader. Until it has them all, it would deny registered names.
+    // A node that applies entries has a leader. Until it has them all, it would deny registered names.
     let mut applied = cluster.store().applied();
     let mut applied_at = Instant::now();
     loop {
         let without_progress = applied_at.elapsed();
         let silence = cluster.data_age().silence;
-        let has_no_leader = silence >= EDGE_LEADER_TIMEOUT && without_progress >= EDGE_LEADER_TIMEOUT;
-        let gets_no_entries = without_progress >= EDGE_PROGRESS_TIMEOUT;
+        let has_no_leader = silence >= LEADER_TIMEOUT && without_progress >= LEADER_TIMEOUT;
+        let gets_no_entries = without_progress >= PROGRESS_TIMEOUT;
         if has_no_leader || gets_no_entries {
             return;
         }

@@ -1,8 +1,9 @@
-//! The last step of the start: a node waits until it is ready, and only then opens its ports for clients.
+//! The last step of the start: a node waits until it is ready, and only then opens its ports for clients. If it finds no
+//! leader, it opens WHOIS, DAS and RDAP meanwhile.
 
 use super::{
     context::StartContext,
-    join::{bootstrap_or_join, catch_up},
+    join::{CatchUp, bootstrap_or_join, catch_up, wait_until_current},
     old_level,
 };
 use crate::{
@@ -11,10 +12,11 @@ use crate::{
     fatal_error::{FatalError, NodeResult},
     jobs::Jobs,
     process::systemd,
-    servers::public::{ServerDependencies, Servers},
+    servers::public::{QueryServers, ServerDependencies, Servers},
 };
+use config::ConfiguredRole;
 use net::Shutdown;
-use std::time::Instant;
+use std::{future::pending, pin::pin, time::Instant};
 
 /// Joins the cluster, catches up, and then serves clients. Completes only if the node fails, and returns why.
 ///
@@ -28,18 +30,8 @@ pub async fn join_and_serve(
     servers: &mut Option<Servers>,
     began: Instant,
 ) -> FatalError {
-    let ready = become_ready(context, jobs).await;
-    if let Err(error) = ready {
-        return error;
-    }
-    if context.dev_mode.is_alone() {
-        dev_mode::request_stop();
-        return std::future::pending().await;
-    }
-
-    let opened = Servers::open(context.file, context.bundle.node, jobs, dependencies, shutdown).await;
-    let servers = match opened {
-        Ok(opened) => servers.insert(opened),
+    let servers = match open_when_ready(context, jobs, dependencies, shutdown, servers).await {
+        Ok(servers) => servers,
         Err(error) => return error,
     };
     report_ready(jobs, began);
@@ -51,13 +43,56 @@ pub async fn join_and_serve(
     servers.wait_for_failure().await
 }
 
-/// Joins the cluster, and waits until this node has all that it needs to serve clients.
-async fn become_ready(context: &StartContext<'_>, jobs: &Jobs) -> NodeResult {
+/// Joins the cluster, and opens each service as soon as the node's data is good enough for it.
+async fn open_when_ready<'s>(
+    context: &StartContext<'_>,
+    jobs: &Jobs,
+    mut dependencies: ServerDependencies,
+    shutdown: &Shutdown,
+    servers: &'s mut Option<Servers>,
+) -> Result<&'s mut Servers, FatalError> {
+    let StartContext { file, bundle, dev_mode, .. } = *context;
     let section = context.section();
-    bootstrap_or_join(&jobs.cluster, context.bundle, &section.addresses.raft).await?;
-    catch_up(&jobs.cluster, section.role).await;
+    bootstrap_or_join(&jobs.cluster, bundle, &section.addresses.raft).await?;
+    let progress = catch_up(&jobs.cluster).await;
     old_level::wait_until_raised(jobs).await?;
 
+    // Old data may have credentials that were revoked since, so registrars and staff must wait. An edge serves neither.
+    let is_waiting = progress == CatchUp::Stalled && section.role != ConfiguredRole::Edge;
+    let opens_early = is_waiting && !dev_mode.is_alone();
+    let become_ready = async {
+        if is_waiting {
+            wait_until_current(&jobs.cluster).await;
+        }
+        prepare_data(context, jobs).await
+    };
+    let mut become_ready = pin!(become_ready);
+    if !opens_early {
+        become_ready.as_mut().await?;
+    }
+    if dev_mode.is_alone() {
+        dev_mode::request_stop();
+        return pending().await;
+    }
+
+    let QueryServers { servers: opened, certificates } =
+        Servers::open_own_queries(file, bundle.node, jobs, &mut dependencies, shutdown).await?;
+    let servers = servers.insert(opened);
+    if opens_early {
+        jobs.readiness.set_serving_queries();
+        tokio::select! {
+            biased;
+            failure = servers.wait_for_failure() => return Err(failure),
+            ready = become_ready => ready?,
+        }
+    }
+
+    servers.open_others(file, bundle.node, jobs, &dependencies, &certificates, shutdown).await?;
+    Ok(servers)
+}
+
+/// Waits until a node that has caught up has all that it needs to serve clients.
+async fn prepare_data(context: &StartContext<'_>, jobs: &Jobs) -> NodeResult {
     // Only a current state says which keys are necessary, and sealing contacts needs those keys.
     jobs.key_ring.ensure_complete().await?;
     jobs.reseal_migrated().await?;

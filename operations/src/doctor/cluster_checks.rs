@@ -83,7 +83,7 @@ fn member(cluster: &ClusterStatus, member: &MemberStatus) -> Option<DoctorFindin
             .warning(&subject, format!("Node {id} does not vote yet, and its public ports are closed."))
             .with_step(format!("{} Its log says more.", as_sentence(&cluster.promotion_delay(member)?))),
         MemberState::Starting => Nodes
-            .warning(&subject, format!("Node {id} is starting, and its public ports are closed."))
+            .warning(&subject, format!("Node {id} is starting, and not all of its ports are open."))
             .with_step("Wait until it has caught up. Its log says what it waits for."),
         MemberState::Drained => Nodes
             .warning(&subject, format!("Node {id} is drained."))

@@ -2,14 +2,13 @@
 
 use std::{
     net::{SocketAddr, TcpListener},
-    thread::sleep,
-    time::{Duration, Instant},
+    time::Instant,
 };
 use test_support::by_size;
 use tests::{
     admin_cli::admin_args,
     test_cluster::{TestCluster, das, http, whois},
-    wait_until, wait_within,
+    wait_until,
 };
 
 /// How many rounds of create, check and info run over three voters without waiting. `NAMINGO_ROUNDS` changes it.
@@ -109,27 +108,30 @@ fn leadership_moves_on_request_and_writes_go_on() {
 }
 
 #[test]
-fn a_node_opens_its_listeners_only_when_it_has_caught_up() {
+fn a_voter_without_a_leader_answers_the_public_but_no_registrar() {
     let mut registry = TestCluster::start(3, 0);
     let mut session = registry.session(1, "alpha");
     session.register("before.example");
+    // The commit index becomes durable with the entries after it.
+    let sold = registry.metric(1, "namingo_raft_applied_index");
+    registry
+        .wait_until("the sale is durable", || registry.metric(1, "namingo_raft_applied_index") > sold + 2.0);
     registry.kill_all();
+
     // A single node can't know what the others have acknowledged since.
     registry.spawn_node(1);
-    wait_within!(
-        Duration::from_secs(30),
-        registry.try_admin(1, &["cluster", "status"]).0,
-        "the node does not run; log:\n{}",
-        registry.log()
-    );
-    for _ in 0..20 {
-        for service in [7043, 7044, 7080, 7700] {
-            let opened = std::net::TcpStream::connect(registry.at(1, service));
-            assert!(opened.is_err(), "port {service} is open before the node has caught up");
-        }
-        sleep(Duration::from_millis(100));
-    }
+    let status =
+        |port: u16, path: &str| http(registry.at(1, port), "GET", path).map_or(0, |(status, _)| status);
+    registry.wait_until("the public is served", || status(7090, "/servingz") == 200);
+    assert_eq!(status(7080, "/domain/before.example"), 200);
+    assert!(whois(registry.at(1, 7043), "before.example").is_ok());
+    assert_eq!(das(registry.at(1, 7044), &["before.example".into()]).unwrap(), ["registered"]);
+
+    assert_eq!(status(7090, "/readyz"), 503);
+    assert!(std::net::TcpStream::connect(registry.at(1, 7700)).is_err(), "EPP is open without a leader");
+    assert!(registry.try_admin(1, &["cluster", "status"]).1.contains("starting"));
+
     registry.spawn_node(2);
     registry.wait_node(1);
-    assert_eq!(das(registry.at(1, 7044), &["before.example".into()]).unwrap(), ["registered"]);
+    registry.session(1, "alpha").register("after.example");
 }

@@ -207,7 +207,7 @@ fn problem(state: MemberState) -> Option<&'static str> {
         MemberState::Serving | MemberState::Unknown => return None,
         // It has its own line, with the figure.
         MemberState::DiskStalled => return None,
-        MemberState::Starting => "is starting: its public ports are closed",
+        MemberState::Starting => "is starting: not all of its ports are open",
         MemberState::Drained => "is drained, until `cluster undrain`",
         MemberState::Behind => "is behind: it is catching up, and may deny registered names",
         MemberState::Stuck => "is stuck: it gets no new data, and may deny registered names",

@@ -36,22 +36,21 @@ pub struct QueryServers {
 }
 
 impl Servers {
-    /// Starts every service that has an address in the node's section.
+    /// [`Servers::open_queries`] for a node of one cluster. It comes first, because the other services need its
+    /// certificates.
     ///
     /// # Errors
     /// A port is in use, or a certificate can't be used.
-    pub async fn open(
+    pub async fn open_own_queries(
         file: &ClusterFile,
         node: u64,
         jobs: &Jobs,
-        mut deps: ServerDependencies,
+        deps: &mut ServerDependencies,
         shutdown: &Shutdown,
-    ) -> Result<Servers, FatalError> {
+    ) -> Result<QueryServers, FatalError> {
         let section = &file.nodes[&node];
         offer_counters(&jobs.cluster, section);
 
-        // The services for queries are those of an edge with one partition. They come first, because the others need
-        // the certificates that are loaded with them.
         let query_deps = QueryDependencies {
             partitions: Partitions::single(jobs.cluster.clone()),
             files: slice::from_ref(file),
@@ -64,26 +63,39 @@ impl Servers {
             cursor_secret: deps.cursor_secret.clone(),
             services: if section.role.holds_keys() { Some(&*deps.services) } else { None },
         };
-        let QueryServers { servers, certificates } = Servers::open_queries(query_deps, shutdown).await?;
-        certificates.report_to(&jobs.readiness, section);
+        let opened = Servers::open_queries(query_deps, shutdown).await?;
+        opened.certificates.report_to(&jobs.readiness, section);
+        Ok(opened)
+    }
 
-        let mut tasks = servers.tasks;
-        let context = ServerContext { file, node, jobs, deps: &deps, certificates: &certificates, shutdown };
+    /// Adds EPP, zone transfers and the control panel, as far as the node's section has addresses for them.
+    ///
+    /// # Errors
+    /// A port is in use.
+    pub async fn open_others(
+        &mut self,
+        file: &ClusterFile,
+        node: u64,
+        jobs: &Jobs,
+        deps: &ServerDependencies,
+        certificates: &Certificates,
+        shutdown: &Shutdown,
+    ) -> Result<(), FatalError> {
+        let tasks = &mut self.tasks;
+        let context = ServerContext { file, node, jobs, deps, certificates, shutdown };
 
         // The registrar API, on the panel's port, works with the same service as EPP, even if that has no port.
         let epp_service = Arc::new(epp::service(&context));
-        epp::open(&mut tasks, &context, &epp_service).await?;
-        dns::open(&mut tasks, &context).await?;
-        panel::start_inbox_mail(&mut tasks, &context);
-        panel::open(&mut tasks, &context, epp_service).await?;
-
-        Ok(Servers { tasks })
+        epp::open(tasks, &context, &epp_service).await?;
+        dns::open(tasks, &context).await?;
+        panel::start_inbox_mail(tasks, &context);
+        panel::open(tasks, &context, epp_service).await
     }
 
     /// Starts WHOIS, DAS and RDAP, and keeps the certificates up to date.
     ///
     /// # Errors
-    /// As [`Servers::open`].
+    /// As [`Servers::open_own_queries`].
     pub async fn open_queries(
         deps: QueryDependencies<'_>,
         shutdown: &Shutdown,
@@ -137,7 +149,7 @@ impl Servers {
     }
 }
 
-/// Checks ports and certificates for [`Servers::open`], so that mistakes are found at once and not only after the node
+/// Checks ports and certificates for [`Servers`], so that mistakes are found at once and not only after the node
 /// has caught up.
 ///
 /// # Errors
