@@ -10,11 +10,14 @@ use registry::{
     Actor, Command, Outcome, Refusal, Reply, Request, StampedRequest, SvTridGenerator, Timestamp,
     billing::InvoiceNumber,
     cluster::{
-        lost_changes::LostChange,
+        lost_changes::{LostChange, RandomSecret},
         node::{self, NodeAllocate},
         upgrade::UpgradeNote,
     },
-    crypto::keys,
+    crypto::{
+        keys,
+        seal::{Keys, RepositoryKeys},
+    },
     engine::{
         apply::{CommittedEntry, apply_batch},
         feature_level::{self, LevelRaise, OLDEST_SERVED},
@@ -66,7 +69,7 @@ pub(crate) struct Predecessor {
     /// The numbers that their next invoices and credit notes would have got.
     pub(crate) next_invoices: Vec<InvoiceNumber>,
     pub(crate) loss: Option<TakenBack>,
-    /// Whether the lost revocations and erasures are repeated.
+    /// Whether the lost protections and erasures are repeated.
     pub(crate) repeats_revocations: bool,
 }
 
@@ -146,9 +149,7 @@ impl RestoreTarget {
         commands.execute(Command::RestoreHold(RestoreHold { is_on: true }))?;
 
         if let Some(loss) = loss.as_mut().filter(|_| repeats_revocations) {
-            for (change, repetition) in &mut loss.changes {
-                *repetition = commands.repeat(change)?;
-            }
+            commands.repeat_all(loss, keys)?;
         }
 
         // Every node gets a new ID, so that none is mistaken for a node of the old cluster.
@@ -208,11 +209,15 @@ fn wall_clock() -> Timestamp {
 }
 
 fn random() -> Result<u128, BackupError> {
-    let mut bytes = [0; 16];
+    random_bytes().map(u128::from_le_bytes)
+}
+
+fn random_bytes<const N: usize>() -> Result<[u8; N], BackupError> {
+    let mut bytes = [0; N];
     SystemRandom::new()
         .fill(&mut bytes)
         .map_err(|_| BackupError::state("the system's random source failed"))?;
-    Ok(u128::from_le_bytes(bytes))
+    Ok(bytes)
 }
 
 /// Checks that a cluster can start on a state. Returns the offset of its digest.
@@ -301,9 +306,41 @@ impl BootstrapCommands<'_> {
         Ok(())
     }
 
-    fn repeat(&mut self, change: &LostChange) -> Result<Repetition, BackupError> {
-        let Some(command) = change.repeat.clone() else { return Ok(Repetition::NotTried) };
+    fn repeat_all(&mut self, loss: &mut TakenBack, secrets: &SealingKeys) -> Result<(), BackupError> {
+        if loss.changes.is_empty() {
+            return Ok(());
+        }
+        let repository = registry::repository::load(&self.store.view()).map_err(BackupError::state)?;
+        let ring = Keys::new(secrets.by_epoch());
+        // The newest key may be from after the restored moment.
+        if let Some(epoch) = keys::current(&self.store.view())? {
+            ring.seal_with(epoch).map_err(BackupError::state)?;
+        }
+
+        for (change, repetition) in &mut loss.changes {
+            *repetition = self.repeat(change, ring.for_repository(&repository.name))?;
+            // Every domain may need a command.
+            if self.store.should_freeze() {
+                raft::flush_store(self.store)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn repeat(&mut self, change: &LostChange, keys: RepositoryKeys<'_>) -> Result<Repetition, BackupError> {
+        let Some(remedy) = &change.repeat else { return Ok(Repetition::NotTried) };
         let by = change.author.map_or_else(|| self.by.clone(), Actor::Registrar);
+        let random = RandomSecret { secret: random_bytes()?, salt: random_bytes()?, nonce: random_bytes()? };
+        for command in remedy.commands(keys, random).map_err(BackupError::state)? {
+            let repetition = self.repeat_command(by.clone(), command)?;
+            if repetition != Repetition::Done {
+                return Ok(repetition);
+            }
+        }
+        Ok(Repetition::Done)
+    }
+
+    fn repeat_command(&mut self, by: Actor, command: Command) -> Result<Repetition, BackupError> {
         Ok(match self.run(by, command)? {
             // An earlier repetition may have removed the object already.
             Outcome::Done(_) | Outcome::Refused(Refusal::NotFound { .. }) => Repetition::Done,

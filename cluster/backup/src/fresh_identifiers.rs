@@ -109,11 +109,28 @@ pub(crate) async fn relatives(catalog: &BackupCatalog, own: &BackupManifest) -> 
     found
 }
 
+/// [`add_next_invoices`] for each catalog. One that fails only adds a warning: it must not stop a restore.
+pub(crate) async fn add_all_next_invoices(
+    catalogs: &[BackupCatalog],
+    scratch: &Path,
+    found: &mut Vec<InvoiceNumber>,
+    warnings: &mut Vec<String>,
+) {
+    for catalog in catalogs {
+        if let Err(error) = add_next_invoices(catalog, scratch, found).await {
+            warnings.push(format!(
+                "The last invoice numbers in {} are not known: {error}. Check them with `restore-hold status`.",
+                catalog.location
+            ));
+        }
+    }
+}
+
 /// Adds the next invoice numbers of a cluster's newest state to `found`. That state is built in `scratch`.
 ///
 /// # Errors
 /// The state can't be built to its end. `found` then has the numbers of the part that could.
-pub(crate) async fn add_next_invoices(
+async fn add_next_invoices(
     catalog: &BackupCatalog,
     scratch: &Path,
     found: &mut Vec<InvoiceNumber>,

@@ -1,13 +1,14 @@
 //! Bootstraps a new cluster from the disk of one node, for when most nodes of the old cluster are lost for good.
 //!
 //! The disk may have entries after the last one that it knows to be committed. They may have been acknowledged, so they
-//! are kept, and each of these commands is listed. Commands that only the other nodes had are lost, and can't be
-//! listed.
+//! are kept, and each of these commands is listed. Commands that only the other nodes had are lost. Those that the
+//! backups have are examined as in a restore to an earlier moment.
 
 use crate::{
-    BackupError, RestoredCluster,
+    BackupError, HistoryPoint, RestoredCluster,
     bootstrap_new_cluster::{Predecessor, RestoreTarget},
     former_members,
+    recovery_archive::OldBackups,
     restore::replay,
     trial_restore::store_options,
 };
@@ -15,9 +16,30 @@ use config::{FormerMember, KnownMembers, NodeBundle, SealingKeys, load_keys, pat
 use durable::DEFAULT_MODE;
 use raft::RecoveredLog;
 use registry::{RegistrarId, StampedRequest, Timestamp, engine::tables};
-use std::{fs, io, path::Path, sync::Arc, thread};
+use std::{
+    fs, io,
+    path::{Path, PathBuf},
+    sync::Arc,
+    thread,
+};
 use storage::{Log, Read, Store, View};
+use tokio::task::spawn_blocking;
 use upgrade::{CheckedDataDir, OverlayDisk};
+
+/// What to recover, and how.
+#[derive(Clone, Debug)]
+pub struct RecoveryOptions {
+    /// The directory of the old node.
+    pub dir: PathBuf,
+    /// The exported keys, which an edge's disk needs.
+    pub keys: Option<PathBuf>,
+    /// The file that describes the new cluster.
+    pub config: PathBuf,
+    /// Does all the work in a temporary directory, and then deletes it.
+    pub is_dry_run: bool,
+    /// Doesn't repeat the protections and erasures that only the backups have, and so needs no backups.
+    pub skips_repetition: bool,
+}
 
 /// What a recovery from a disk would lose, as far as the disk shows.
 #[derive(Clone, Debug, Default)]
@@ -152,20 +174,37 @@ impl StoppedNode {
     }
 }
 
-/// Bootstraps the cluster that the file `config` describes, with the data in a node's directory. The data there is not
-/// changed, but the old node can never start again. `keys` is needed if the node was an edge.
-///
-/// A dry run does all the work in a temporary directory, and then deletes it.
+/// Bootstraps a new cluster with the data in a node's directory. The data there is not changed, but the old node can never
+/// start again.
 ///
 /// # Errors
-/// The node is running, or its files are damaged; the configuration has a mistake; a key is missing. In these cases, no
-/// new files are left behind.
-pub fn recover(
-    dir: &Path,
-    keys: Option<&Path>,
-    config: &Path,
-    is_dry_run: bool,
-) -> Result<(RecoveryLoss, RestoredCluster), BackupError> {
+/// The node is running, or its files are damaged; the configuration has a mistake; a key is missing; what must be
+/// repeated is not known. In these cases, no new files are left behind.
+pub async fn recover(options: RecoveryOptions) -> Result<(RecoveryLoss, RestoredCluster), BackupError> {
+    let RecoveryOptions { dir, keys, config, is_dry_run, skips_repetition } = options;
+    let disk = spawn_blocking(move || load(&dir, keys.as_deref(), &config, is_dry_run)).await??;
+
+    let mut warnings = Vec::new();
+    let archived = disk.backups.examine(&disk.target, disk.end, skips_repetition, &mut warnings).await?;
+
+    let loss = disk.loss.clone();
+    let mut recovered = spawn_blocking(move || bootstrap(disk, archived, is_dry_run)).await??;
+    recovered.warnings.extend(warnings);
+    Ok((loss, recovered))
+}
+
+/// A disk whose whole log is applied to the state of the new cluster.
+struct LoadedDisk {
+    old: StoppedNode,
+    loss: RecoveryLoss,
+    keys: SealingKeys,
+    backups: OldBackups,
+    target: RestoreTarget,
+    /// The last entry of that log.
+    end: HistoryPoint,
+}
+
+fn load(dir: &Path, keys: Option<&Path>, config: &Path, is_dry_run: bool) -> Result<LoadedDisk, BackupError> {
     let old = StoppedNode::open(dir)?;
     let loss = old.loss()?;
     let keys: SealingKeys = match keys {
@@ -179,10 +218,10 @@ pub fn recover(
 
     // The marker is written last, so check that it can be before a new cluster exists.
     let marker = dir.join(paths::QUARANTINE_MARKER);
-    let unwritable =
-        |e| BackupError::state(format!("{}: {e}; the old node must be marked as replaced", marker.display()));
     let probe = marker.with_extension("new");
-    durable::replace(&probe, "", DEFAULT_MODE).and_then(|()| fs::remove_file(&probe)).map_err(unwritable)?;
+    durable::replace(&probe, "", DEFAULT_MODE)
+        .and_then(|()| fs::remove_file(&probe))
+        .map_err(|error| unwritable(&marker, &error))?;
 
     let target = RestoreTarget::prepare(config, is_dry_run)?;
     // Sound pages are all that is left, so a digest that misses their rows is corrected, with a warning.
@@ -195,31 +234,48 @@ pub fn recover(
 
     // The state file ends at the last flush, so later writes exist only in the log.
     let recovered = RecoveredLog::open(&old.log, &old.store)?;
+    let mut end = HistoryPoint::of(old.store.view().header())?;
     loop {
         let entries = recovered.read(target.store.applied() + 1).map_err(BackupError::state)?;
         if entries.is_empty() {
             break;
         }
+        end = end.after(&entries);
         replay(&target.store, entries, None)?;
     }
 
+    let backups = OldBackups::of(&old.bundle, config)?;
+    Ok(LoadedDisk { old, loss, keys, backups, target, end })
+}
+
+/// `archived` is what the backups know.
+fn bootstrap(
+    disk: LoadedDisk,
+    archived: Predecessor,
+    is_dry_run: bool,
+) -> Result<RestoredCluster, BackupError> {
+    let LoadedDisk { old, keys, target, .. } = disk;
+    let dir = &old.bundle.dir;
     let members = old.members()?;
     let ids = members.iter().map(|member| member.id).chain(old.bundle.manifest.node.keys().copied());
-    let highest = ids.max().unwrap_or(0);
+    let highest = ids.fold(archived.highest, u64::max);
     let reason = format!("recovered from {}", dir.display());
-    let predecessor =
-        Predecessor { highest, members, has_current_addresses: true, reason, ..Predecessor::default() };
+    let predecessor = Predecessor { highest, members, has_current_addresses: true, reason, ..archived };
     let bootstrapped = target.bootstrap(&keys, predecessor)?;
 
     if !is_dry_run {
         let reason = format!("its data was recovered into cluster {}\n", bootstrapped.cluster.cluster_id);
+        let marker = dir.join(paths::QUARANTINE_MARKER);
         // A full disk may still take an empty file.
         durable::replace(&marker, reason, DEFAULT_MODE)
             .or_else(|_| durable::replace(&marker, "", DEFAULT_MODE))
-            .map_err(unwritable)?;
+            .map_err(|error| unwritable(&marker, &error))?;
     }
+    Ok(bootstrapped)
+}
 
-    Ok((loss, bootstrapped))
+fn unwritable(marker: &Path, error: &io::Error) -> BackupError {
+    BackupError::state(format!("{}: {error}; the old node must be marked as replaced", marker.display()))
 }
 
 /// Streams a state from one store to another.

@@ -26,7 +26,7 @@ pub struct RestoreOptions {
     pub at: Option<Timestamp>,
     /// Does all the work in a temporary directory, and then deletes it.
     pub is_dry_run: bool,
-    /// Doesn't repeat the revocations, suspensions and erasures that came after `at`, and so needs no list of them.
+    /// Doesn't repeat the protections and erasures that came after `at`, and so needs no list of them.
     pub skips_repetition: bool,
 }
 
@@ -96,7 +96,7 @@ pub async fn restore_with(
 }
 
 /// Finds out how the registry went on after the state in `target`. `newest` is the last backup before that moment.
-async fn examine(
+pub(crate) async fn examine(
     catalog: &BackupCatalog,
     newest: &BackupManifest,
     target: &RestoreTarget,
@@ -163,14 +163,7 @@ async fn examine(
         ));
     }
 
-    for other in &unexamined {
-        if let Err(error) = fresh_identifiers::add_next_invoices(other, &scratch, &mut next_invoices).await {
-            warnings.push(format!(
-                "The last invoice numbers in {} are not known: {error}. Check them with `restore-hold status`.",
-                other.location
-            ));
-        }
-    }
+    fresh_identifiers::add_all_next_invoices(&unexamined, &scratch, &mut next_invoices, warnings).await;
 
     // The newest manifest knows the latest members, even if its parts are damaged.
     let members = crate::former_members::of_header(&newest.header(location)?)?;
@@ -188,10 +181,10 @@ async fn examine(
     })
 }
 
-fn unknown_loss(reason: &str) -> BackupError {
+pub(crate) fn unknown_loss(reason: &str) -> BackupError {
     BackupError::Refused(format!(
         "the revocations and erasures after that time can't all be listed, so they can't be repeated: {reason}. Correct \
-         that, or restore with --no-repeat, which brings back the access and the data that they removed"
+         that, or add --no-repeat, which brings back the access and the data that they removed"
     ))
 }
 

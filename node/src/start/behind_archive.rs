@@ -22,7 +22,7 @@ use config::{
     paths,
 };
 use job::JobRegistry;
-use registry::{Actor, Outcome, billing, view};
+use registry::{Actor, Outcome, view};
 use std::{fs, future::pending, io, path, sync::Arc, time::Duration};
 use storage::{StorageError, View};
 use tokio::{
@@ -311,7 +311,7 @@ fn explain(context: &StartContext<'_>, missing: &MissingWrites) -> String {
     )
 }
 
-/// The log has commands but no outcomes, so only the archive's state shows the invoice numbers.
+/// The log has commands but no outcomes, so only the archive's state shows which of them were writes.
 async fn details(
     context: &StartContext<'_>,
     location: &BackupLocation,
@@ -338,20 +338,7 @@ fn describe_state(archived: &View, own_end: u64) -> Result<String, StorageError>
     let last =
         last.map(|row| format!(" The last is: {} {} {}", row.at, row.command, row.object.escape_debug()));
 
-    let mut numbers = Vec::new();
-    for is_credit in [false, true] {
-        let newest = billing::invoices(archived, is_credit, None).next().transpose()?;
-        numbers.extend(newest.map(|invoice| invoice.number.to_string()));
-    }
-    let invoices = if numbers.is_empty() {
-        "The archive has no invoices.".to_owned()
-    } else {
-        format!(
-            "Highest archived invoice numbers: {}. After way 2, skip them with `restore-hold raise-number`.",
-            numbers.join(", ")
-        )
-    };
-    Ok(format!("Missing writes of registrars and staff: {count}.{}\n{invoices}\n", last.unwrap_or_default()))
+    Ok(format!("Missing writes of registrars and staff: {count}.{}\n", last.unwrap_or_default()))
 }
 
 #[cfg(test)]

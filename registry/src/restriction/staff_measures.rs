@@ -48,13 +48,17 @@ pub struct StaffStatuses([Statuses; 3]);
 impl Record for StaffStatuses {}
 
 impl StaffStatuses {
-    pub(super) fn load(db: &impl Read, object: u64) -> Result<StaffStatuses, StorageError> {
+    pub(crate) fn load(db: &impl Read, object: u64) -> Result<StaffStatuses, StorageError> {
         Ok(db.get(&STAFF_STATUSES, &object)?.unwrap_or_default())
+    }
+
+    pub(crate) fn has(self, measure: StaffMeasure, status: Status) -> bool {
+        self.0[measure as usize].has(status)
     }
 
     /// The causes of a status that staff have set.
     pub(super) fn causes_of(self, status: Status) -> Vec<(Status, Cause)> {
-        let holding = StaffMeasure::ALL.into_iter().filter(|measure| self.0[*measure as usize].has(status));
+        let holding = StaffMeasure::ALL.into_iter().filter(|measure| self.has(*measure, status));
         let causes: Vec<_> = holding.map(|measure| (status, Cause::Measure(measure))).collect();
         if causes.is_empty() { vec![(status, Cause::Staff)] } else { causes }
     }

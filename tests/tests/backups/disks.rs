@@ -2,7 +2,7 @@
 
 use super::{Shell, change, start_archiving};
 use std::{path::PathBuf, process::Command};
-use tests::{sync_trace, test_cluster::TestCluster};
+use tests::{admin_cli::admin, sync_trace, test_cluster::TestCluster};
 
 const RESTORE: &str = "namingo-admin backup restore --from backup --keys exported.keys";
 const RECOVER: &str = "namingo-admin cluster recover --from node-1";
@@ -97,4 +97,34 @@ fn a_command_on_a_small_disk_ends_and_names_the_folder() {
     let mount = "cp cluster.toml small-disk; mount --bind cluster.toml small-disk/cluster.toml";
     shell.run(&format!("unshare --mount sh -ec '{mount}; {RESTORE} --config small-disk/cluster.toml'"));
     assert!(shell.run("cat cluster.toml").contains("[node.2]"));
+}
+
+#[test]
+fn a_recovery_from_an_old_disk_repeats_protections_and_skips_archived_invoice_numbers() {
+    let mut registry = TestCluster::start(1, 0);
+    let shell = start_archiving(&mut registry, 1, "backup");
+    change(&registry, 1, "phish");
+    assert!(registry.stop());
+    shell.run("mkdir old; cp -a node-1 old");
+
+    registry.restart(1, 0);
+    admin(&registry, "domain hold phish.example --reason phishing");
+    admin(&registry, "restore-hold raise-number 2027-000124");
+    admin(&registry, "registrar set-password alpha");
+    assert!(registry.stop());
+
+    // The new file names a location that doesn't exist, but the node knows where its backups were.
+    let recover = "mkdir -p new; cp cluster.toml new; \
+                   namingo-admin cluster recover --from old/node-1 --config new/cluster.toml";
+    shell.run("mv backup unmounted; mkdir backup");
+    let refusal = shell.try_run(&format!("{recover} --yes")).unwrap_err();
+    assert!(refusal.contains("no backups of") && refusal.contains("--no-repeat"), "{refusal}");
+    assert!(shell.run(&format!("{recover} --no-repeat")).contains("WARNING: It is not known"));
+    shell.run("rmdir backup; mv unmounted backup");
+
+    let lost = &shell.json(&format!("{recover} --yes"))["lost"];
+    assert_eq!(lost["next_invoice_numbers"][0], "2027-000124", "{lost}");
+    let changes = lost["changes"].as_array().unwrap().iter();
+    let repeated = Vec::from_iter(changes.filter(|it| it["repeated"] == true).map(|it| &it["object"]));
+    assert_eq!(repeated, ["password of registrar alpha", "phish.example: serverHold"], "{lost}");
 }

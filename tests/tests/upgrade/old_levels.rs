@@ -90,7 +90,7 @@ fn the_killed_node_of_each_level_is_recovered_whole_and_rises() {
         let dir = TempDir::new().unwrap();
         let answers = unpack(level, dir.path());
         let new = TempDir::new().unwrap();
-        let recovered = bootstrap(dir.path(), "cluster recover --from node-1 --yes", new.path());
+        let recovered = bootstrap(dir.path(), "cluster recover --from node-1 --no-repeat --yes", new.path());
         assert_contains(&recovered, &answers["recovery"], &format!("level {level}"));
         assert_eq!(stored_level(new.path(), &recovered), OLDEST_SERVED);
     }
@@ -123,7 +123,8 @@ fn a_cluster_that_rose_in_its_recovery_works() {
         let answers = unpack(*level, dir.path());
         let mut registry = TestCluster::with_data(1, 0, |_| {});
         use_ports(dir.path(), &registry.ports);
-        let recovered = bootstrap(dir.path(), "cluster recover --from node-1 --yes", &registry.data_dir);
+        let recovered =
+            bootstrap(dir.path(), "cluster recover --from node-1 --no-repeat --yes", &registry.data_dir);
         registry.id_offset = recovered["first_node"].as_u64().unwrap() - 1;
         registry.start_node(1);
 

@@ -1,4 +1,4 @@
-//! What `backup restore --at` takes back, as text and as JSON.
+//! What `backup restore --at` or `cluster recover` takes back, as text and as JSON.
 
 use crate::output::columns::columns;
 use backup::{Repetition, RestoredCluster, TakenBack};
@@ -51,6 +51,9 @@ impl<'a> ChangeReport<'a> {
     fn row(&self) -> [String; 3] {
         let remedy = match self.failure {
             Some(reason) => format!("NOT REPEATED: {reason}"),
+            None if self.repeated && self.kind == LostKind::Password.as_str() => {
+                "ended: set a new one".to_owned()
+            }
             None if self.repeated => "repeated".to_owned(),
             None if self.repeatable => "not repeated, because of --no-repeat".to_owned(),
             None if self.kind == LostKind::Password.as_str() => "set it again".to_owned(),

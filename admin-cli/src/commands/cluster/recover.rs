@@ -8,9 +8,9 @@ use crate::{
     },
     target_node::TargetNode,
 };
-use backup::{RecoveryLoss, RestoredCluster, UncertainCommand};
+use backup::{RecoveryLoss, RecoveryOptions, RestoredCluster, UncertainCommand};
 use clap::Args;
-use config::command_hint::quote;
+use config::{ClusterFile, command_hint::quote};
 use serde::Serialize;
 use std::path::PathBuf;
 
@@ -25,6 +25,10 @@ pub struct RecoverArgs {
     /// What `keys export` wrote, if the directory is that of an edge
     #[arg(long, value_name = "FILE")]
     keys: Option<PathBuf>,
+    /// Don't repeat the revocations, holds and erasures that the backups have after this disk. Then the backups need
+    /// not be readable
+    #[arg(long)]
+    no_repeat: bool,
     /// Execute the recovery. Without this, the command makes a dry run in a temporary directory, and shows what
     /// would be lost
     #[arg(long)]
@@ -33,11 +37,14 @@ pub struct RecoverArgs {
 
 /// What the disk says about the loss, as JSON.
 #[derive(Serialize)]
-struct LossReport {
+struct LossReport<'a> {
     cluster_id: String,
     index: u64,
     time: String,
     uncertain: Vec<UncertainCommandReport>,
+    warnings: &'a [String],
+    /// What only the backups have.
+    lost: Option<RestoreLossReport<'a>>,
 }
 
 #[derive(Serialize)]
@@ -53,25 +60,36 @@ struct UncertainCommandReport {
 impl RecoverArgs {
     pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
         target.note_other_config(&self.config);
-        let work = tokio::task::spawn_blocking(move || self.run_blocking());
-        work.await.map_err(|e| CliError::Failed(e.to_string()))?
-    }
+        let RecoverArgs { from, config, keys, no_repeat, yes } = self;
+        // The recovery itself reports a mistake in the file.
+        if let Ok(file) = ClusterFile::load(&config) {
+            file.install_http_proxy();
+        }
 
-    fn run_blocking(self) -> Result<CommandOutput, CliError> {
-        let RecoverArgs { from, config, keys, yes } = self;
-        let (loss, bootstrapped) = backup::recover(&from, keys.as_deref(), &config, !yes)?;
+        let options = RecoveryOptions {
+            dir: from.clone(),
+            keys: keys.clone(),
+            config: config.clone(),
+            is_dry_run: !yes,
+            skips_repetition: no_repeat,
+        };
+        let (loss, bootstrapped) = Box::pin(backup::recover(options)).await?;
         let text = render_loss(&loss) + &render_skipped(&bootstrapped);
         if yes {
             return render_bootstrap(&bootstrapped, &config, &text);
         }
+
+        let report = loss_report(&loss, &bootstrapped);
+        let archived = report.lost.as_ref().map(RestoreLossReport::text).unwrap_or_default();
+        let no_repeat = if no_repeat { " --no-repeat" } else { "" };
         let keys = keys.map(|file| format!(" --keys {}", quote(file))).unwrap_or_default();
         let from = quote(from);
         let config = quote(config);
         let more = format!(
             "Nothing is changed yet. Compare other disks that are left. To recover from this one:\n  \
-             namingo-admin cluster recover --from {from} --config {config}{keys} --yes"
+             namingo-admin cluster recover --from {from} --config {config}{keys}{no_repeat} --yes"
         );
-        CommandOutput::new(&loss_report(&loss), text + &more)
+        CommandOutput::new(&report, text + &archived + &more)
     }
 }
 
@@ -102,7 +120,7 @@ pub fn render_dry_run(bootstrapped: &RestoredCluster) -> Result<CommandOutput, C
     CommandOutput::new(&json, text)
 }
 
-fn loss_report(loss: &RecoveryLoss) -> LossReport {
+fn loss_report<'a>(loss: &RecoveryLoss, dry_run: &'a RestoredCluster) -> LossReport<'a> {
     let command = |u: &UncertainCommand| UncertainCommandReport {
         index: u.index,
         time: u.at.to_string(),
@@ -116,6 +134,8 @@ fn loss_report(loss: &RecoveryLoss) -> LossReport {
         index: loss.index,
         time: loss.time.to_string(),
         uncertain: loss.uncertain.iter().map(command).collect(),
+        warnings: &dry_run.warnings,
+        lost: RestoreLossReport::new(dry_run, true),
     }
 }
 

@@ -1,13 +1,12 @@
 //! The access that users, roles and registrars have in the restored state, but no longer in the lost one. Many commands
 //! can take it away, so the states are compared. A repetition takes away only that, and leaves out what was granted.
 
-use super::{LostChange, LostKind};
+use super::{LostChange, LostKind, secrets};
 use crate::{
     Command,
     auth::{
         self, RoleChange, SessionEnd, User, UserRemove, UserUpdate, api_token,
         approval::{self, ApprovalSettingsSet},
-        sign_in,
     },
     engine::tables::{SESSION, USER},
     registrar::{
@@ -36,7 +35,8 @@ pub(super) fn compare(restored: &View, lost: &View) -> Result<Vec<LostChange>, S
             found.push(LostChange::revocation(object, Command::UserRemove(UserRemove { name })));
         } else {
             found.extend(of_user(restored, lost, &old, &new)?);
-            found.extend(of_sign_in(restored, lost, &name)?);
+            found.extend(of_sessions(restored, lost, &name)?);
+            found.extend(secrets::of_user(restored, lost, &new)?);
         }
     }
 
@@ -45,6 +45,7 @@ pub(super) fn compare(restored: &View, lost: &View) -> Result<Vec<LostChange>, S
 
     for (id, old) in registrar::all(restored)? {
         let Some(new) = registrar::by_id(lost, id)? else { continue };
+        found.extend(secrets::of_registrar(restored, lost, &new)?);
         found.extend(of_certificates(&old, &new));
         found.extend(of_networks(&old, &new));
         found.extend(of_suspension(&old, &new));
@@ -111,22 +112,15 @@ fn of_user(restored: &View, lost: &View, old: &User, new: &User) -> Result<Vec<L
     Ok(found)
 }
 
-/// Sessions that would be open again, and passkeys. Only their user can remove those.
-fn of_sign_in(restored: &View, lost: &View, name: &str) -> Result<Vec<LostChange>, StorageError> {
-    let mut found = Vec::new();
+/// Sessions that would be open again.
+fn of_sessions(restored: &View, lost: &View, name: &str) -> Result<Option<LostChange>, StorageError> {
     for (token, _) in auth::sessions(restored, name)? {
         if !lost.has(&SESSION, &token)? && auth::session(restored, &token, state_time(lost))?.is_some() {
             let end = Command::SessionEnd(SessionEnd { user: name.to_owned(), token: None });
-            found.push(LostChange::revocation(format!("sessions of user {name}"), end));
-            break;
+            return Ok(Some(LostChange::revocation(format!("sessions of user {name}"), end)));
         }
     }
-
-    let kept = sign_in::load(lost, name)?.passkeys;
-    if sign_in::load(restored, name)?.passkeys.iter().any(|old| kept.iter().all(|new| new.id != old.id)) {
-        found.push(LostChange::new(LostKind::Revocation, format!("a passkey of user {name}")));
-    }
-    Ok(found)
+    Ok(None)
 }
 
 fn of_roles(restored: &View, lost: &View) -> Result<Vec<LostChange>, StorageError> {
@@ -225,10 +219,8 @@ fn of_networks(old: &Registrar, new: &Registrar) -> Option<LostChange> {
 fn of_suspension(old: &Registrar, new: &Registrar) -> Option<LostChange> {
     let note = new.suspended.as_ref()?.note.clone();
     let handle = old.handle.clone();
-    let suspension = |object: String, repeat: Command| LostChange {
-        repeat: Some(repeat),
-        ..LostChange::new(LostKind::Suspension, object)
-    };
+    let suspension =
+        |object: String, repeat: Command| LostChange::repeatable(LostKind::Suspension, object, repeat);
     if !old.is_frozen() && new.is_frozen() {
         let object = format!("freeze of registrar {handle}");
         Some(suspension(object, Command::RegistrarFreeze(RegistrarFreeze { handle, note })))

@@ -1,13 +1,13 @@
-//! Changes that only their command describes. The lost state has no trace of what was revoked or erased, and a new
-//! sealing key changes every stored password too.
+//! Changes that only their command describes. The lost state has no trace of what was revoked or erased.
 
 use super::{LostChange, LostKind};
 use crate::{
     Actor, Command, ContactId, Outcome, Refusal,
     auth::api_token,
+    disclosure::RequesterToken,
     engine::{
         apply::dry_run,
-        tables::{APPROVAL, CONTACT, FORMER_CONTACT, JOURNAL, TOKEN, USER},
+        tables::{APPROVAL, CONTACT, FORMER_CONTACT, JOURNAL, TOKEN},
     },
     privacy::data_subject::SubjectErase,
     registrar,
@@ -20,9 +20,9 @@ use storage::{Read, StorageError, View};
 /// Whether [`of_command`] can find something for a command.
 pub fn is_examined(command: &Command) -> bool {
     let command = command.unconditional();
-    matches!(command, Command::ApprovalGrant(_) | Command::SubjectErase(_))
+    matches!(command, Command::ApprovalGrant(_) | Command::SubjectErase(_) | Command::RegistrarUnfreeze(_))
         || describe(command).is_some()
-        || secret_of(command).is_some()
+        || of_secret(command).is_some()
 }
 
 /// Whether the command of a log entry was carried out.
@@ -48,64 +48,38 @@ pub fn of_command(restored: &View, lost: &View, command: &Command) -> Result<Vec
         }
         Command::SubjectErase(erase) => of_erasure(restored, lost, erase),
         Command::RegistrarUnfreeze(unfreeze) if unfreeze.password.is_some() => {
-            of_replaced_credentials(restored, lost, &unfreeze.handle)
+            of_api_tokens(restored, lost, &unfreeze.handle)
         }
-        other => match secret_of(other) {
-            Some(secret) => Ok(Vec::from_iter(of_secret(restored, secret, &other.object())?)),
+        other => match of_secret(other) {
+            Some(change) => Ok(vec![change]),
             None => Ok(Vec::from_iter(of_removal(restored, other)?)),
         },
     }
 }
 
-/// Whose secret a command replaces.
-#[derive(Clone, Copy)]
-enum Secret {
-    Registrar,
-    User,
-    Webhook,
-    Requester,
-    Provider,
-}
-
-fn secret_of(command: &Command) -> Option<Secret> {
+/// The secret that a command replaces, if its record has no history.
+fn of_secret(command: &Command) -> Option<LostChange> {
+    let kind = LostKind::Password;
     Some(match command {
-        Command::RegistrarPassword(_) | Command::RegistrarOnboard(_) => Secret::Registrar,
-        Command::RegistrarUnfreeze(unfreeze) if unfreeze.password.is_some() => Secret::Registrar,
-        Command::UserSecrets(_)
-        | Command::CredentialsUpdate(_)
-        | Command::UserInvite(_)
-        | Command::UserLinkUse(_)
-        | Command::UserEmailSet(_) => Secret::User,
-        Command::WebhookRotate(_) => Secret::Webhook,
-        Command::RequesterToken(_) => Secret::Requester,
-        Command::ProviderSet(_) => Secret::Provider,
+        Command::RequesterToken(replace) => {
+            // No token has this hash.
+            let revoke =
+                Command::RequesterToken(RequesterToken { name: replace.name.clone(), token: [0; 32] });
+            LostChange::repeatable(kind, format!("token of {}", command.object()), revoke)
+        }
+        // It only signs what the registry sends, and so lets nobody in.
+        Command::WebhookRotate(_) => LostChange::new(kind, format!("secret of webhook {}", command.object())),
+        // A key is replaced by removing its provider, which is repeated.
+        Command::ProviderSet(_) => {
+            LostChange::new(kind, format!("key and addresses of {}", command.object()))
+        }
         _ => return None,
     })
 }
 
-/// `None` for a registrar or a user that the restored state doesn't have yet.
-fn of_secret(restored: &View, secret: Secret, owner: &str) -> Result<Option<LostChange>, StorageError> {
-    let object = match secret {
-        Secret::Registrar => {
-            registrar::by_handle(restored, owner)?.map(|_| format!("password of registrar {owner}"))
-        }
-        Secret::User => {
-            restored.has(&USER, &owner.to_owned())?.then(|| format!("credentials of user {owner}"))
-        }
-        Secret::Webhook => Some(format!("secret of webhook {owner}")),
-        Secret::Requester => Some(format!("token of {owner}")),
-        Secret::Provider => Some(format!("key and addresses of {owner}")),
-    };
-    Ok(object.map(|object| LostChange::new(LostKind::Password, object)))
-}
-
-/// The password, and each API token.
-fn of_replaced_credentials(
-    restored: &View,
-    lost: &View,
-    handle: &str,
-) -> Result<Vec<LostChange>, StorageError> {
-    let mut found = Vec::from_iter(of_secret(restored, Secret::Registrar, handle)?);
+/// The API tokens that end when a freeze is lifted with a new password.
+fn of_api_tokens(restored: &View, lost: &View, handle: &str) -> Result<Vec<LostChange>, StorageError> {
+    let mut found = Vec::new();
     let Some((id, _)) = registrar::by_handle(lost, handle)? else { return Ok(found) };
     for token in api_token::of_registrar(lost, id)? {
         let revoke = api_token::ApiTokenRevoke { registrar: handle.to_owned(), name: token.name };
@@ -135,7 +109,7 @@ fn describe(command: &Command) -> Option<(LostKind, String)> {
 /// `None` if the restored state doesn't have the object yet.
 fn of_removal(restored: &View, command: &Command) -> Result<Option<LostChange>, StorageError> {
     let Some((kind, object)) = describe(command) else { return Ok(None) };
-    let change = LostChange { repeat: Some(command.clone()), ..LostChange::new(kind, object) };
+    let change = LostChange::repeatable(kind, object, command.clone());
     match command {
         // Its registrar can delete an endpoint at every feature level.
         Command::WebhookDelete(delete) => {
@@ -157,9 +131,8 @@ fn of_removal(restored: &View, command: &Command) -> Result<Option<LostChange>, 
 
 /// One change for each record, so that a contact which is in use again doesn't keep the others from being erased.
 fn of_erasure(restored: &View, lost: &View, erase: &SubjectErase) -> Result<Vec<LostChange>, StorageError> {
-    let erasure = |object: String, repeat: SubjectErase| LostChange {
-        repeat: Some(Command::SubjectErase(Box::new(repeat))),
-        ..LostChange::new(LostKind::Erasure, object)
+    let erasure = |object: String, repeat: SubjectErase| {
+        LostChange::repeatable(LostKind::Erasure, object, Command::SubjectErase(Box::new(repeat)))
     };
     let mut found = Vec::new();
     let mut contacts: BTreeSet<ContactId> = erase.contacts.iter().map(|(id, _)| *id).collect();

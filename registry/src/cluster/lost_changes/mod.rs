@@ -6,34 +6,39 @@
 mod access;
 mod commands;
 mod declared;
+mod holds;
+mod remedy;
+mod secrets;
 
 pub use commands::{has_succeeded, is_examined, of_command};
 pub use declared::Loss;
+pub use remedy::{RandomSecret, Remedy};
 
 use crate::{
-    Command, DomainName, RegistrarId,
+    Command, RegistrarId, contact,
     engine::{
         event::Event,
         journal::{JournalKey, JournalRow},
         tables::{CASE, CONTACT, DOMAIN, JOURNAL},
     },
-    types::epp_status::Status,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use storage::{Read, StorageError, View};
 use words::words;
 
-/// How many changes of each kind the journal adds to the list. A mistake that is worth a restore can concern every domain.
+/// How many changes of each kind the journal adds to the list, besides those that can be repeated. A mistake that is worth
+/// a restore can concern every domain.
 pub const LISTED_MAX: usize = 10_000;
 
 words! {
-    /// What is lost.
+    /// What is lost, in the order of the repetition: a lock would keep an authInfo, and a suspended registrar can't set
+    /// a hold.
     pub enum LostKind {
         Revocation = "revocation",
         Password = "password",
-        Suspension = "suspension",
         /// A hold or a lock of a domain.
         Hold = "hold",
+        Suspension = "suspension",
         Erasure = "erasure",
         Money = "money",
         /// Data that is public again, a disclosure, or the record of who read personal data.
@@ -48,9 +53,9 @@ pub struct LostChange {
     pub kind: LostKind,
     /// What it concerns, in words. It has no secret and no personal data.
     pub object: String,
-    /// What repeats it in the restored state, if a command can. It lets in nobody whom that state refuses.
-    pub repeat: Option<Command>,
-    /// The registrar that must issue that command; `None`: the operator.
+    /// What repeats it in the restored state, if commands can.
+    pub repeat: Option<Remedy>,
+    /// The registrar that must issue them; `None`: the operator.
     pub author: Option<RegistrarId>,
 }
 
@@ -59,8 +64,12 @@ impl LostChange {
         LostChange { kind, object, repeat: None, author: None }
     }
 
+    fn repeatable(kind: LostKind, object: String, remedy: impl Into<Remedy>) -> LostChange {
+        LostChange { repeat: Some(remedy.into()), ..LostChange::new(kind, object) }
+    }
+
     fn revocation(object: String, repeat: Command) -> LostChange {
-        LostChange { repeat: Some(repeat), ..LostChange::new(LostKind::Revocation, object) }
+        LostChange::repeatable(LostKind::Revocation, object, repeat)
     }
 }
 
@@ -90,11 +99,15 @@ pub fn compare(
     for item in lost.range(&JOURNAL, (restored.header().index + 1, 0)..) {
         let (key, row) = item?;
         let of_row = [
-            new_holds(restored, lost, key, &row)?,
+            object_protections(restored, lost, key, &row)?,
             declared::disclosed_again(restored, lost, key, &row)?,
             declared::of_row(restored, lost, &row)?,
         ];
         for change in of_row.into_iter().flatten() {
+            if change.repeat.is_some() {
+                all.listed.push(change);
+                continue;
+            }
             let count = counts.entry(change.kind).or_default();
             *count += 1;
             if *count <= LISTED_MAX {
@@ -108,31 +121,41 @@ pub fn compare(
     Ok(all)
 }
 
-/// The holds and the registry's locks that a domain has in the end, but not in the restored state. They are reported
-/// with the row of its last change.
-fn new_holds(
+/// The holds, locks and authInfo of a domain or a contact. They are reported with the row of its last change.
+fn object_protections(
     restored: &View,
     lost: &View,
     key: JournalKey,
     row: &JournalRow,
 ) -> Result<Vec<LostChange>, StorageError> {
-    let changed = row.events.iter().filter_map(|event| match event {
-        Event::Domain { name, .. } => Some(name),
-        _ => None,
-    });
-    let names: BTreeSet<&DomainName> = changed.collect();
+    // A row can change an object more than once.
+    let mut domains = BTreeSet::new();
+    let mut contacts = BTreeSet::new();
+    for event in &row.events {
+        match event {
+            Event::Domain { name, .. } => _ = domains.insert(name),
+            Event::Contact { name, .. } => _ = contacts.insert(name),
+            _ => {}
+        }
+    }
 
     let mut found = Vec::new();
-    for name in names {
-        let Some(old) = restored.get(&DOMAIN, name)? else { continue };
-        let Some(new) = lost.get(&DOMAIN, name)?.filter(|new| new.id == old.id && new.row == key) else {
-            continue;
-        };
-        let protects = |status: &Status| *status == Status::ClientHold || !status.is_client_status();
-        let added = new.statuses.iter().filter(|status| protects(status) && !old.statuses.has(*status));
-        let added: Vec<&str> = added.map(Status::as_str).collect();
-        if !added.is_empty() {
-            found.push(LostChange::new(LostKind::Hold, format!("{name}: {}", added.join(", "))));
+    for name in domains {
+        if let Some(old) = restored.get(&DOMAIN, name)?
+            && let Some(new) = lost.get(&DOMAIN, name)?
+            && new.id == old.id
+            && new.row == key
+        {
+            found.extend(secrets::of_domain(name, &old, &new));
+            found.extend(holds::of_domain(restored, lost, name, &old, &new)?);
+        }
+    }
+    for handle in contacts {
+        if let Some((id, old)) = contact::by_handle(restored, handle)?
+            && let Some(new) = lost.get(&CONTACT, &id)?
+            && new.row == key
+        {
+            found.extend(secrets::of_contact(&old, &new));
         }
     }
     Ok(found)

@@ -1,10 +1,14 @@
 //! What a restore to an earlier moment takes back, and the commands that repeat it.
 
 use crate::{
-    auth::users::{
-        add, begin, grant, new_password, remove_user, request_as_ada, set_approval, staff, suspend_user,
-        update,
+    auth::{
+        sign_in::{accept, invite_new, link, set_email, use_link},
+        users::{
+            add, begin, grant, new_password, remove_user, request_as_ada, set_approval, staff, suspend_user,
+            update,
+        },
     },
+    cases::{lock_act, people, request_lock, respond},
     fixture::*,
     refusals::domain_lifecycle::statuses,
     retention::{named, settings},
@@ -14,13 +18,18 @@ use registry::{
     auth::{
         self, Role, UserUpdate,
         api_token::{self, ApiTokenCreate, ApiTokenRevoke},
+        sign_in::{self, LinkAction, UserLinkKind},
     },
     billing::Money,
-    cluster::lost_changes::{self, LostChange},
+    cluster::lost_changes::{self, LostChange, RandomSecret},
     contact::{self, ContactData, Disclose, DiscloseItem},
+    crypto::password_hash,
+    domain::REGISTRY_LOCK,
     engine::tables::FORMER_CONTACT,
     privacy::data_subject::SubjectErase,
     registrar::{self, AcceptedCertificate, AccessChange},
+    registry_lock::{self, LockAction, NewLockChange},
+    restriction::StaffMeasure,
     tld::ReservationType,
 };
 use storage::Read;
@@ -62,11 +71,15 @@ impl Restore {
     fn repeat(&self) -> Vec<String> {
         let lost = lost_changes::compare(&self.restored.view(), &self.lost.view(), self.of_commands.clone());
         let line = |change: LostChange| {
-            let by = operator().with_reason("restored");
-            let result = match change.repeat.map(|command| self.restored.run(&by, command)) {
+            let by = change.author.map_or_else(|| operator().with_reason("restored"), Actor::Registrar);
+            let random = RandomSecret { secret: [5; 20], salt: [6; 16], nonce: [7; 12] };
+            let commands =
+                change.repeat.map(|it| it.commands(keys().for_repository("main"), random).unwrap());
+            let is_done = |command| matches!(self.restored.run(&by, command), Outcome::Done(_));
+            let result = match commands.map(|all| all.into_iter().all(is_done)) {
                 None => "listed",
-                Some(Outcome::Done(_)) => "repeated",
-                Some(_) => "refused",
+                Some(true) => "repeated",
+                Some(false) => "refused",
             };
             format!("{result} {}: {}", change.kind, change.object)
         };
@@ -90,6 +103,12 @@ fn revoke(name: &str) -> Command {
     Command::ApiTokenRevoke(ApiTokenRevoke { registrar: "alpha".into(), name: name.into() })
 }
 
+fn replace_password(name: &str) -> Command {
+    let secrets =
+        auth::UserSecrets { name: name.into(), password: Some(password("other")), totp_secret: None };
+    Command::UserSecrets(Box::new(secrets))
+}
+
 fn certificate(byte: u8) -> AcceptedCertificate {
     AcceptedCertificate { fingerprint: [byte; 32], until: None }
 }
@@ -99,7 +118,7 @@ fn access(access: AccessChange) -> Command {
 }
 
 #[test]
-fn lost_protections_are_listed_and_only_revocations_are_repeated() {
+fn lost_protections_are_repeated() {
     let mut restore = Restore::after(|fixture| {
         for command in [
             token("shop", 1),
@@ -123,12 +142,12 @@ fn lost_protections_are_listed_and_only_revocations_are_repeated() {
         token("later", 3),
         revoke("later"),
         remove_user("eve"),
-        new_password("ada"),
+        replace_password("ada"),
         update("bob", UserUpdate { role: Some(Role::Auditor), ..Default::default() }),
         access(AccessChange { add_certificate: Some(certificate(2)), ..Default::default() }),
         access(AccessChange { withdraw_certificate: Some([1; 32]), ..Default::default() }),
         access(AccessChange { allow_from: vec!["192.0.2.0/24".parse().unwrap()], ..Default::default() }),
-        set_epp_password("gamma", "gamma"),
+        set_epp_password("gamma", "other"),
         suspend("beta", ""),
         suspend("gamma", ""),
         resume("gamma"),
@@ -147,10 +166,10 @@ fn lost_protections_are_listed_and_only_revocations_are_repeated() {
             "repeated revocation: certificate 0101010101010101… (none is left) of registrar alpha",
             "repeated revocation: login from anywhere of registrar alpha",
             "repeated revocation: API token shop of alpha",
-            "listed password: credentials of user ada",
-            "listed password: password of registrar gamma",
+            "repeated password: password of user ada",
+            "repeated password: password of registrar gamma",
+            "repeated hold: held.example: serverDeleteProhibited, serverHold",
             "repeated suspension: registrar beta",
-            "listed hold: held.example: serverDeleteProhibited, serverHold",
         ]
     );
     let view = restore.restored.view();
@@ -216,15 +235,111 @@ fn an_earlier_end_of_a_certificate_is_repeated() {
 }
 
 #[test]
-fn an_approved_password_is_listed() {
+fn an_approved_password_ends_the_old_one() {
     let mut restore = Restore::after(|fixture| {
         for name in ["ada", "bob"] {
             fixture.operate(add(name, Role::Administrator));
         }
     });
-    let number = request_as_ada(&restore.lost, new_password("bob"));
+    let number = request_as_ada(&restore.lost, replace_password("bob"));
     assert!(matches!(restore.lose(&staff("bob"), grant(number)), Outcome::Done(_)));
-    assert_eq!(restore.repeat_protections(), ["listed password: credentials of user bob"]);
+    assert_eq!(restore.repeat_protections(), ["repeated password: password of user bob"]);
+}
+
+#[test]
+fn neither_a_replaced_secret_nor_its_successor_works() {
+    let set = |text: &str| {
+        let password = password_hash::seal(&keys(), "main", "alpha", [1; 16], [2; 12], text).unwrap();
+        let set = registrar::RegistrarPassword { handle: "alpha".into(), password, ends_sessions: false };
+        Command::RegistrarPassword(Box::new(set))
+    };
+    let mut restore = Restore::after(|fixture| {
+        fixture.operate(set("leaked-password"));
+        fixture.done(&ALPHA, create(domain("a.example")));
+        fixture.done(&ALPHA, edit_domain("a.example", |it| it.authinfo = Some(strong())));
+        fixture.done(&ALPHA, edit_contact("reg-1", |it| it.authinfo = Some(strong())));
+    });
+    restore.lose(&ALPHA, set("password-of-a-thief"));
+    restore.lose(&ALPHA, edit_domain("a.example", |it| it.authinfo = Some(unset())));
+    restore.lose(&ALPHA, edit_contact("reg-1", |it| it.authinfo = Some(unset())));
+    restore.repeat();
+
+    let view = restore.restored.view();
+    let (_, alpha) = registrar::by_handle(&view, "alpha").unwrap().unwrap();
+    for text in ["leaked-password", "password-of-a-thief"] {
+        assert!(!password_hash::verify(&keys(), "main", "alpha", &alpha.password, text).unwrap(), "{text}");
+    }
+    assert!(restore.restored.stored_domain("a.example").authinfo.is_none());
+    assert!(contact::by_handle(&view, "reg-1").unwrap().unwrap().1.authinfo.is_none());
+}
+
+#[test]
+fn a_used_invitation_and_a_replaced_address_end_and_the_only_user_can_be_invited_again() {
+    let use_own = |fixture: &Fixture, kind: UserLinkKind, action: LinkAction| {
+        use_link("ada", link(fixture, "ada", kind).serial, action)
+    };
+    let mut restore = Restore::after(|fixture| drop(fixture.operate(invite_new("ada", Role::Administrator))));
+    let invitation = use_own(&restore.lost, UserLinkKind::Invitation, accept(true));
+    restore.lose(&Actor::System, invitation.clone());
+    restore.lose_all([set_email("ada", "new@example.net")]);
+    let confirmation = use_own(&restore.lost, UserLinkKind::EmailConfirmation, LinkAction::ConfirmEmail);
+    restore.lose(&Actor::System, confirmation);
+
+    assert_eq!(
+        restore.repeat_protections(),
+        [
+            "repeated revocation: email address of user ada",
+            "repeated password: password of user ada",
+            "repeated password: second factors of user ada",
+        ]
+    );
+    let restored = &restore.restored;
+    assert_eq!(restored.refused(&Actor::System, invitation), registry::Refusal::LinkInvalid);
+    assert_eq!(sign_in::load(&restored.view(), "ada").unwrap().unconfirmed_email(), None);
+
+    restored.operate(crate::auth::sign_in::invite("ada", None, None));
+    restored.done(&Actor::System, use_own(restored, UserLinkKind::Invitation, accept(false)));
+}
+
+#[test]
+fn locks_come_back_without_the_contacts_that_could_lift_them() {
+    let owner = crate::auth::users::registrar_user("eve");
+    let confirm = |fixture: &Fixture, name: &str, change: NewLockChange| {
+        fixture.done(&owner, request_lock(name, change));
+        fixture.done(&Actor::System, respond(fixture, name, 0, true));
+    };
+    let mut restore = Restore::after(|fixture| {
+        fixture.operate(add("eve", Role::Owner));
+        for name in ["client.example", "new.example", "open.example"] {
+            fixture.done(&ALPHA, create(domain(name)));
+        }
+        fixture.done(&ALPHA, statuses("client.example", &["clientUpdateProhibited"], &[]));
+        confirm(fixture, "open.example", NewLockChange::Lock(people(1)));
+        confirm(fixture, "open.example", NewLockChange::Unlock { minutes: 60 });
+    });
+    restore.lose(&ALPHA, statuses("client.example", &["clientHold"], &["clientUpdateProhibited"]));
+    restore.lose(&ALPHA, statuses("client.example", &["clientUpdateProhibited"], &[]));
+    confirm(&restore.lost, "new.example", NewLockChange::Lock(people(1)));
+    restore.lose_all([lock_act("open.example", LockAction::Relock), suspend("alpha", "")]);
+    restore.repeat();
+
+    let restored = &restore.restored;
+    for name in ["client.example", "new.example", "open.example"] {
+        assert_eq!(
+            restored.stored_domain(name).statuses,
+            restore.lost.stored_domain(name).statuses,
+            "{name}"
+        );
+    }
+    let lock = |domain: &str| registry_lock::by_name(&restored.view(), &name(domain)).unwrap();
+    assert_eq!(lock("new.example"), None);
+    assert_eq!(lock("open.example").unwrap().unlocked_until, None);
+    let unlock = edit_domain("new.example", |it| {
+        it.measure = StaffMeasure::Lock;
+        it.rem.statuses = Vec::from(REGISTRY_LOCK.map(|status| status.as_str().to_owned()));
+    });
+    restored.done(&operator().with_reason("locked anew"), unlock);
+    assert!(restored.stored_domain("new.example").statuses.is_empty());
 }
 
 /// Erases a contact with all its former versions.
