@@ -272,6 +272,8 @@ pub const DUE_HEAD: Table<u8, QueueHead> = Table::new(63, "due_head");
 pub const PROMOTION_ENDED: Table<(TldId, String), Promotion> = Table::new(64, "promotion_ended");
 /// (registrar, currency, year, number) → what no monthly invoice has deducted of an advance invoice yet.
 pub const ADVANCE: Table<AdvanceKey, AdvancePayment> = Table::new(65, "advance");
+/// Day since 1970 → the seller as it was before its first change on that day.
+pub const FORMER_SELLER: Table<i64, billing::Seller> = Table::new(66, "former_seller");
 /// Invoice → the sum of the payments that named it.
 pub const INVOICE_PAID: Table<(u8, u32, u64), u64> = Table::new(121, "invoice_paid");
 /// The year and number of an invoice, and those of a corrected invoice for it.

@@ -4,6 +4,7 @@
 use super::{
     invoice::{InvoiceItem, InvoiceItems, by_number, tax_on},
     monthly_invoice_run::{issue, new_invoice, tax},
+    parties_of_payment::{buyer_on, seller_on},
     vat_number_syntax,
 };
 use crate::{
@@ -175,17 +176,18 @@ pub(crate) fn invoice_payment(
         return credit_uncovered(ctx, accounts, registrar, open, paid, booked);
     }
 
-    let Some(seller) = ctx.get(&SELLER, &0)?.filter(|seller| seller.vat_at == VatAt::Payment) else {
+    let Some(seller) = seller_on(ctx, booked)?.filter(|seller| seller.vat_at == VatAt::Payment) else {
         return Ok(());
     };
-    let Some(buyer) = registrar::by_id(ctx, registrar)? else { return Ok(()) };
+    let Some(buyer) = buyer_on(ctx, registrar, booked)? else { return Ok(()) };
     // A payment on account needs an invoice, whoever owes its tax (VAT directive, article 220(1), point 5).
     let treatment = tax(&seller, &buyer);
     let is_reverse_charge =
         treatment == Some(TaxTreatment::ReverseCharge) && Feature::ReverseChargeAdvances.is_on(ctx)?;
-    if (treatment != Some(TaxTreatment::Standard) && !is_reverse_charge)
-        || seller.currency.is_some_and(|tax_currency| tax_currency != paid.currency)
-    {
+    // Tax must be stated in the tax currency (article 230), and a payment has no exchange rate.
+    let can_state_tax = seller.currency.is_none_or(|tax_currency| tax_currency == paid.currency);
+    let is_taxed = treatment == Some(TaxTreatment::Standard) && can_state_tax;
+    if !is_taxed && !is_reverse_charge {
         return Ok(());
     }
 

@@ -1,7 +1,7 @@
 //! The seller: the registry's details on invoices, its tax rates, when it invoices, and the approval threshold of
 //! manual entries.
 
-use super::vat_number_syntax;
+use super::{parties_of_payment::keep_former_seller, vat_number_syntax};
 use crate::{
     Feature,
     billing::{BankAccount, Currency, ledger::payment::invalid, payments::bank_account},
@@ -145,7 +145,10 @@ impl Rule for SellerSet {
 
         let old = ctx.get(&SELLER, &0)?;
         match &old {
-            Some(old) => ctx.replace(&SELLER, &0, old, &self.seller)?,
+            Some(old) => {
+                keep_former_seller(ctx, old)?;
+                ctx.replace(&SELLER, &0, old, &self.seller)?;
+            }
             None => ctx.insert(&SELLER, &0, &self.seller)?,
         }
 

@@ -10,7 +10,7 @@ use crate::{
 };
 use registry::{
     Command, Timestamp,
-    billing::{self, Currency, ExchangeRates, ManualEntry, Money, Seller, TaxRow, VatAt},
+    billing::{self, Currency, ExchangeRates, ManualEntry, Money, RecordPayment, Seller, TaxRow, VatAt},
     registrar::{PostalAddress, RegistrarSetBilling},
 };
 
@@ -197,4 +197,46 @@ fn a_reversal_credits_its_own_advance_with_reverse_charge() {
 
     fixture.done(&operator().with_reason("mistake"), reverse("alpha", first));
     assert_eq!(["2026-01", "2026-02"].map(|of| eu_sales(&fixture, of)), [0, 300_000]);
+}
+
+#[test]
+fn an_advance_with_reverse_charge_needs_no_exchange_rate() {
+    let fixture = on_credit(Fixture::new(), Seller { vat_at: VatAt::Payment, ..declaring_in_euros() });
+    move_to_germany(&fixture, "beta");
+    fixture.operate(set_account("beta", dollar(), None));
+    fixture.operate(record_payment("beta", Money { units: 10_000, currency: dollar() }, "bank 1"));
+    charge_dollars(&fixture, "alpha", 100);
+    fixture.advance(32 * DAY);
+    close(&fixture, "2026-01", &ExchangeRates::from([(dollar(), 900_000)]));
+
+    let sales = reconciled(&fixture, "2026-01").intra_eu_sales;
+    assert_eq!(Vec::from_iter(sales.iter().map(|sale| sale.net_in_tax_currency)), [Some(euro("90.00"))]);
+}
+
+#[test]
+fn a_payment_is_taxed_as_on_its_day_whatever_changes_until_it_is_posted() {
+    let taxing_payments = || Seller { vat_at: VatAt::Payment, ..seller() };
+    let tax_of_late_payment = |level: u8, first: Seller, change: &dyn Fn(&Fixture)| {
+        let fixture = on_credit(Fixture::at_level(level), first);
+        let day = Some(fixture.now());
+        fixture.advance(DAY);
+        change(&fixture);
+        fixture.advance(DAY);
+        let money = euro("1210.00");
+        let payment = RecordPayment { registrar: "alpha".into(), money, reference: "bank 1".into(), day };
+        fixture.operate(Command::RecordPayment(payment));
+        Vec::from_iter(rows(&fixture, "2026-01").iter().map(|it| it.tax.units))
+    };
+    let moves = |fixture: &Fixture| move_to_germany(fixture, "alpha");
+    let stops = |fixture: &Fixture| drop(fixture.operate(set_seller(seller())));
+    let begins_twice = |fixture: &Fixture| {
+        fixture.operate(set_seller(taxing_payments()));
+        fixture.operate(set_seller(Seller { payment_days: 7, ..taxing_payments() }));
+    };
+
+    for (level, taxed_then, taxed_now) in [(9, vec![], vec![21_000]), (10, vec![21_000], vec![])] {
+        assert_eq!(tax_of_late_payment(level, taxing_payments(), &moves), taxed_then);
+        assert_eq!(tax_of_late_payment(level, taxing_payments(), &stops), taxed_then);
+        assert_eq!(tax_of_late_payment(level, seller(), &begins_twice), taxed_now);
+    }
 }
