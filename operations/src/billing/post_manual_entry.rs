@@ -24,7 +24,8 @@ pub struct PostEntry {
     /// The charge to refund in part, or the manual entry to reverse: `charge` or `entry` in a statement.
     #[serde(default)]
     pub of: Option<String>,
-    /// The invoice to credit, instead of `of`. The credit note has its tax rates and its exchange rate.
+    /// The invoice to credit, instead of `of`. The credit note has its tax rates and its exchange rate. Without
+    /// either, a credit is for the unpaid invoices, oldest first.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub invoice: Option<String>,
     /// Why this is done. The journal keeps it, and statements show it.

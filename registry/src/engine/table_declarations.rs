@@ -282,6 +282,7 @@ declare! {
     USAGE reveals Reports: none();
     USAGE_CURSOR reveals Reports: none();
     SELLER reveals Billing: none();
+    INVOICE_CREDITED reveals Billing: none();
     FORMER_SELLER reveals Billing: none();
     INVOICE reveals Billing: link_registrars("registrar", |_, it| vec![it.registrar])
         .link("corrects", &INVOICE, |_, it| list(it.corrects.map(|number| number.key())));

@@ -274,6 +274,8 @@ pub const PROMOTION_ENDED: Table<(TldId, String), Promotion> = Table::new(64, "p
 pub const ADVANCE: Table<AdvanceKey, AdvancePayment> = Table::new(65, "advance");
 /// Day since 1970 → the seller as it was before its first change on that day.
 pub const FORMER_SELLER: Table<i64, billing::Seller> = Table::new(66, "former_seller");
+/// (year, number, month) → the net sum of that month's manual entries that credit the invoice.
+pub const INVOICE_CREDITED: Table<(u32, u64, Month), u64> = Table::new(67, "invoice_credited");
 /// Invoice → the sum of the payments that named it.
 pub const INVOICE_PAID: Table<(u8, u32, u64), u64> = Table::new(121, "invoice_paid");
 /// The year and number of an invoice, and those of a corrected invoice for it.

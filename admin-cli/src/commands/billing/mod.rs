@@ -223,7 +223,8 @@ pub struct AdjustArgs {
     /// The charge to refund in part, or the manual entry to reverse, from the "entry" column of a statement
     #[arg(long = "entry", value_name = "ENTRY")]
     of: Option<String>,
-    /// The invoice to credit, as for a write-off. The credit note has its tax rates and its exchange rate
+    /// The invoice to credit. The credit note has its tax rates and its exchange rate [default: the unpaid ones, oldest
+    /// first]
     #[arg(long, value_name = "NUMBER", conflicts_with_all = ["of", "file"])]
     invoice: Option<String>,
     /// A CSV or .xlsx file with the columns REGISTRAR,AMOUNT,CURRENCY and optionally ENTRY, "-" for standard input:

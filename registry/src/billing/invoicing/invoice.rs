@@ -191,6 +191,18 @@ impl Invoice {
         shares
     }
 
+    /// The net part of an amount that is taxed like what was sold. It is rounded up, so that a credit of it leaves no
+    /// unit open.
+    pub(crate) fn without_tax(&self, gross: i64) -> i64 {
+        let sold = self.sold();
+        if sold <= 0 {
+            return 0;
+        }
+        let tax: i64 = self.divide_by_rate(sold).into_iter().map(|(rate, net)| tax_on(net, rate)).sum();
+        let total = i128::from(sold) + i128::from(tax);
+        i64::try_from((i128::from(gross) * i128::from(sold) + total - 1) / total).unwrap_or(gross)
+    }
+
     /// Whether it is for a payment that came in, before anything was bought.
     pub fn is_advance(&self) -> bool {
         !self.items.is_empty() && self.items.keys().all(|item| item.kind == LedgerEntryKind::Payment)

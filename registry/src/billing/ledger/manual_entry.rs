@@ -4,12 +4,13 @@ use super::{
     account::AccountChanges,
     charges_of_command::{add_refunded, entry, post},
     entry::{charge_of, find_entry},
+    invoice_credits::{self, CreditShare},
     payment::{account_owner, invalid, validate_amount},
     reconcile_with_journal::key,
 };
 use crate::{
     Feature, RegistrarId,
-    billing::{self, Invoice, InvoiceNumber, LedgerEntryKind, Money, PostedEntry, Seller},
+    billing::{self, Invoice, InvoiceNumber, LedgerEntry, LedgerEntryKind, Money, PostedEntry, Seller},
     domain,
     engine::{
         actor::Actor,
@@ -19,6 +20,7 @@ use crate::{
         rule::{Rule, RuleContext},
         tables::{REFUNDED, SELLER},
     },
+    types::time::Month,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -34,6 +36,7 @@ pub struct ManualEntry {
     /// The charge that this entry partly refunds, or the manual entry that it reverses.
     pub corrects: Option<EventKey>,
     /// The invoice that this entry credits, if it corrects no single entry. Its credit note has that invoice's rates.
+    /// `None`: the unpaid ones, oldest first.
     #[serde(with = "storage::Since::<10>")]
     pub invoice: Option<InvoiceNumber>,
 }
@@ -81,6 +84,7 @@ impl Rule for ManualEntry {
         }
 
         let mut posted = entry(registrar, LedgerEntryKind::Manual, self.money);
+        let mut shares = Vec::new();
         match self.corrects.map(|of| self.find_corrected(ctx, registrar, of)).transpose()? {
             Some(Corrected::Charge(charge, found)) => {
                 self.refund(ctx, charge, &found)?;
@@ -90,16 +94,22 @@ impl Rule for ManualEntry {
                 self.reverse(ctx, &original)?;
                 (posted.charge, posted.reference) = (original.entry.charge, original.key.to_string().into());
             }
-            None => {
-                if let Some(number) = self.invoice {
-                    self.ensure_creditable(ctx, registrar, number)?;
-                    posted.reference = number.to_string().into();
-                }
-            }
+            None => shares = self.credit_shares(ctx, registrar)?,
         }
 
+        // Each invoice gets an entry of its own.
         let mut accounts = AccountChanges::default();
-        post(ctx, &mut accounts, posted)?;
+        for CreditShare { invoice, units } in shares {
+            let money = Money { units, ..self.money };
+            let reference = invoice.to_string().into();
+            post(ctx, &mut accounts, LedgerEntry { money, reference, ..posted.clone() })?;
+            let month = Month::of(ctx.at);
+            invoice_credits::record(ctx, invoice, month, units)?;
+            posted.money.units -= units;
+        }
+        if posted.money.units != 0 {
+            post(ctx, &mut accounts, posted)?;
+        }
         accounts.write(ctx)?;
         Ok(Reply::Ok)
     }
@@ -173,13 +183,18 @@ impl ManualEntry {
         }
     }
 
-    /// A credit can't exceed what the invoice's credit notes have left of it.
-    fn ensure_creditable(
+    /// The invoices that an entry credits, if it corrects no single entry.
+    ///
+    /// # Errors
+    /// It names an invoice of another account, or exceeds what is left of that.
+    fn credit_shares(
         &self,
         ctx: &RuleContext<'_>,
         registrar: RegistrarId,
-        number: InvoiceNumber,
-    ) -> Result<(), RuleError> {
+    ) -> Result<Vec<CreditShare>, RuleError> {
+        let Some(number) = self.invoice else {
+            return Ok(invoice_credits::divide(ctx, registrar, self.money)?);
+        };
         let currency = self.money.currency;
         let is_own = |it: &Invoice| !number.is_credit && it.registrar == registrar && it.currency == currency;
         let Some(found) = billing::invoice(ctx, number)?.filter(is_own) else {
@@ -187,20 +202,11 @@ impl ManualEntry {
             return Err(Refusal::NotFound { about: CommandField::Object, object }.into());
         };
 
-        let mut left = found.sold();
-        for note in billing::invoices(ctx, true, None) {
-            let note = note?;
-            if note.issued < found.issued {
-                break;
-            }
-            if note.corrects == Some(number) {
-                left -= note.sold();
-            }
-        }
+        let left = invoice_credits::creditable(ctx, &found)?;
         if !(1..=left).contains(&self.money.units) {
             return Err(Refusal::RefundTooLarge { left: Money { units: left.max(0), currency } }.into());
         }
-        Ok(())
+        Ok(vec![CreditShare { invoice: number, units: self.money.units }])
     }
 
     /// Reverses a manual entry, once and as a whole. What it refunded of a charge can be refunded again.
@@ -217,6 +223,9 @@ impl ManualEntry {
         }
         let units = opposite.units.unsigned_abs();
         ctx.insert(&REFUNDED, &key(original.key), &units)?;
+        if let Some(number) = original.entry.credited_invoice() {
+            invoice_credits::record(ctx, number, original.entry.month, opposite.units)?;
+        }
         let Some(charge) = original.entry.charge else { return Ok(()) };
         let found = charge_of(ctx, charge)?.ok_or(RuleError::Superseded)?;
         let refunded = ctx.get(&REFUNDED, &key(charge))?.ok_or(RuleError::Superseded)?;

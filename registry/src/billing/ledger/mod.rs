@@ -6,6 +6,7 @@ pub(crate) mod charges_of_command;
 pub(crate) mod close_account;
 pub(crate) mod currency_change;
 pub(crate) mod entry;
+pub(crate) mod invoice_credits;
 pub(crate) mod manual_entry;
 pub(crate) mod open_account;
 pub(crate) mod payment;

@@ -153,9 +153,18 @@ pub fn open_amount(db: &impl Read, of: &Invoice) -> Result<i64, StorageError> {
     if of.payable == 0 {
         return Ok(0);
     }
-    let debt = -account(db, of.registrar, of.currency)?.unwrap_or_default().invoiced_balance();
-    let open = allocate(db, of.registrar, of.currency, debt)?;
+    let open = unpaid_of(db, of.registrar, of.currency)?;
     Ok(open.iter().find(|(one, _)| one.number == of.original()).map_or(0, |(_, open)| *open))
+}
+
+/// The invoices of one account that are not paid in full, newest first, each with its open amount.
+pub(crate) fn unpaid_of(
+    db: &impl Read,
+    registrar: RegistrarId,
+    currency: Currency,
+) -> Result<Vec<(Invoice, i64)>, StorageError> {
+    let debt = -account(db, registrar, currency)?.unwrap_or_default().invoiced_balance();
+    allocate(db, registrar, currency, debt)
 }
 
 /// Spreads a debt over the invoices of an account.

@@ -133,6 +133,32 @@ fn a_credit_for_an_invoice_has_its_tax_rates_and_its_exchange_rate() {
 }
 
 #[test]
+fn write_offs_that_name_no_invoice_cancel_the_tax_of_the_unpaid_ones() {
+    let rate = |millionths: u64| ExchangeRates::from([(dollar(), millionths)]);
+    for (level, expected) in [(9, vec!["-16.80"]), (10, vec!["-1.05", "-18.90", "-8.40"])] {
+        let fixture = on_credit(Fixture::at_level(level), declaring_in_euros());
+        charge_dollars(&fixture, "alpha", 10_000);
+        fixture.advance(32 * DAY);
+        close(&fixture, "2026-01", &rate(900_000));
+        charge_dollars(&fixture, "alpha", 5000);
+        fixture.advance(30 * DAY);
+        close(&fixture, "2026-02", &rate(800_000));
+
+        // The second credit finds January's invoice still open, and exceeds both by 10.00.
+        charge_dollars(&fixture, "alpha", -6000);
+        charge_dollars(&fixture, "alpha", -10_000);
+        fixture.advance(30 * DAY);
+        close(&fixture, "2026-03", &rate(500_000));
+        reconciled(&fixture, "2026-03");
+
+        let taxes =
+            Vec::from_iter(rows(&fixture, "2026-03").iter().map(|it| it.tax_in_tax_currency.unwrap()));
+        assert_eq!(taxes, Vec::from_iter(expected.into_iter().map(euro)), "level {level}");
+        assert!(billing::unpaid_invoices(&fixture.view()).unwrap().is_empty());
+    }
+}
+
+#[test]
 fn the_sales_list_gets_an_exchange_rate_at_every_level() {
     for level in [8, 9] {
         let fixture = on_credit(Fixture::at_level(level), declaring_in_euros());
