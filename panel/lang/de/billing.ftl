@@ -72,6 +72,7 @@ billing-encoding = Zeichenkodierung
 billing-encoding-hint = Nur nötig, wenn Namen falsch aussehen. Zum Beispiel windows-1250.
 billing-encoding-needed = Diese Datei ist nicht in UTF-8. Geben Sie ihre Zeichenkodierung an und wählen Sie sie erneut.
 billing-csv = Spalten dieser Datei
+billing-csv-change = Spalten ändern
 billing-csv-hint = Ihre Auswahl wird für Dateien mit derselben Kopfzeile gespeichert.
 billing-csv-needed = Wählen Sie die Spalten mit Datum, Betrag und Verwendungszweck sowie das Datumsformat.
 billing-csv-automatic = Automatisch erkennen

@@ -72,6 +72,7 @@ billing-encoding = Encoding
 billing-encoding-hint = Only needed if names look wrong. For example, windows-1250.
 billing-encoding-needed = This file isn’t in UTF-8. Enter its encoding and choose it again.
 billing-csv = Columns of this file
+billing-csv-change = Change columns
 billing-csv-hint = Your choices are remembered for files with the same header.
 billing-csv-needed = Choose the columns with the date, the amount and the payer’s text, and the date format.
 billing-csv-automatic = Detect automatically

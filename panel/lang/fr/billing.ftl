@@ -72,6 +72,7 @@ billing-encoding = Encodage
 billing-encoding-hint = Nécessaire uniquement si les noms s’affichent mal. Par exemple windows-1250.
 billing-encoding-needed = Ce fichier n’est pas en UTF-8. Indiquez son encodage et choisissez-le à nouveau.
 billing-csv = Colonnes de ce fichier
+billing-csv-change = Modifier les colonnes
 billing-csv-hint = Vos choix sont mémorisés pour les fichiers ayant le même en-tête.
 billing-csv-needed = Choisissez les colonnes de la date, du montant et du libellé, ainsi que le format de date.
 billing-csv-automatic = Détecter automatiquement

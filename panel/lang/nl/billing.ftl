@@ -72,6 +72,7 @@ billing-encoding = Tekencodering
 billing-encoding-hint = Alleen nodig als namen er verkeerd uitzien. Bijvoorbeeld windows-1250.
 billing-encoding-needed = Dit bestand is niet in UTF-8. Vul de tekencodering in en kies het opnieuw.
 billing-csv = Kolommen van dit bestand
+billing-csv-change = Kolommen wijzigen
 billing-csv-hint = Uw keuzes worden onthouden voor bestanden met dezelfde kopregel.
 billing-csv-needed = Kies de kolommen met de datum, het bedrag en de omschrijving, en de datumnotatie.
 billing-csv-automatic = Automatisch herkennen

@@ -191,12 +191,15 @@ pub async fn import(ctx: RequestContext) -> PageResult {
         dry_run: true,
         ..ImportStatement::of_files(read.files)
     };
-    let columns = statement_columns::card(&ctx, &request, is_resent);
-    let columns_page = |card: Card| {
+    let columns = statement_columns::form(&ctx, &request, is_resent);
+    let columns_page = |columns: Form| {
         Page::new("payments", ctx.t("billing-import"))
             .breadcrumb("/payments", ctx.t("menu-payments"))
-            .block(card)
+            .block(statement_columns::card(&ctx, columns))
     };
+    if ctx.form.has(statement_columns::CHANGE) {
+        return Ok(columns.map_or(form, columns_page).into());
+    }
     let dialog = Dialog::new(ctx.t("billing-import"), ctx.t("billing-import-button"), "/payments");
     let (mut result, prepared) = match request.plan(&ctx.operation_context()?).await {
         Ok(planned) => planned,
@@ -230,7 +233,8 @@ pub async fn import(ctx: RequestContext) -> PageResult {
                 page.blocks.iter().position(|block| matches!(block, Block::Card(_) | Block::ConfirmBar(_)));
             let at = at.unwrap_or_default();
             page.blocks.splice(at..at, skipped(&ctx, &result).into_iter().chain([card.into()]));
-            page.blocks.extend(columns.map(Block::Card));
+            page.blocks
+                .extend(columns.map(|columns| Block::Card(statement_columns::change_card(&ctx, columns))));
             page.into()
         }
         Err(alert) => PageResponse::InvalidForm(Box::new(form.alert(alert))),

@@ -8,6 +8,8 @@ use crate::{
 use finance::{ColumnRole, DATE_ORDERS, StatementOptions, StatementTable, VALUE_MEANINGS};
 use operations::{CsvChoices, ImportStatement};
 
+/// The field that asks for this form instead of the review.
+pub const CHANGE: &str = "change-columns";
 /// The field for the words of each of [`VALUE_MEANINGS`].
 const WORD_FIELDS: [&str; 4] = ["credit-words", "debit-words", "booked-words", "pending-words"];
 
@@ -37,7 +39,7 @@ pub fn choices(ctx: &RequestContext, is_resent: bool) -> Result<CsvChoices, Form
 }
 
 /// `is_resent`: this form sent the file, not the one for uploads. `None`: it is no table.
-pub fn card(ctx: &RequestContext, request: &ImportStatement, is_resent: bool) -> Option<Card> {
+pub fn form(ctx: &RequestContext, request: &ImportStatement, is_resent: bool) -> Option<Form> {
     let options = request.options(&ctx.view).ok()?;
     let (_, text) = request.texts().find(|(_, text)| finance::is_table(text))?;
     let table = StatementTable::read(text, &options);
@@ -76,6 +78,22 @@ pub fn card(ctx: &RequestContext, request: &ImportStatement, is_resent: bool) ->
         fields.push(field(name, words).hint(ctx.t("billing-csv-words-hint")));
     }
 
-    let form = Form { id: "csv", ..Form::new("/payments/import", fields, ctx.t("billing-review")) };
-    Some(Card::new("columns", ctx.t("billing-csv")).hint(ctx.t("billing-csv-hint")).section(form))
+    Some(Form { id: "csv", ..Form::new("/payments/import", fields, ctx.t("billing-review")) })
+}
+
+pub fn card(ctx: &RequestContext, form: Form) -> Card {
+    Card::new("columns", ctx.t("billing-csv")).hint(ctx.t("billing-csv-hint")).section(form)
+}
+
+/// A button that leads back to the form. A review must not show its fields: the confirmation would ignore a change.
+pub fn change_card(ctx: &RequestContext, form: Form) -> Card {
+    let mut fields = vec![Field::hidden(CHANGE, "yes")];
+    for field in form.fields {
+        if matches!(field.kind, FieldKind::Choices(_)) {
+            fields.extend(field.value.split(',').map(|number| Field::hidden(field.name, number)));
+        } else {
+            fields.push(Field::hidden(field.name, field.value));
+        }
+    }
+    card(ctx, Form { fields, button: ctx.t("billing-csv-change"), ..form })
 }

@@ -210,7 +210,17 @@ async fn the_columns_of_a_bank_are_chosen_once() {
         ("date-order", "dmy"),
         ("booked-words", "Wykonana"),
     ];
-    confirm(&harness, "finance", &harness.post("finance", "/payments/import", &form).await).await;
+    let review = harness.post("finance", "/payments/import", &form).await;
+    // The confirmation would ignore a choice that is changed beside it.
+    assert!(!review.text.contains("Kwota: 1,00"), "{}", review.text);
+    let kept = form.map(|(name, _)| (name, hidden_field(&review, name)));
+    let mut change = Vec::from_iter(kept.iter().map(|(name, value)| (*name, value.as_str())));
+    assert_eq!(change, form);
+    change.push(("change-columns", "yes"));
+    let again = harness.post("finance", "/payments/import", &change).await;
+    assert!(again.text.contains("Kwota: 1,00") && !again.text.contains("name=\"ticket\""), "{}", again.text);
+
+    confirm(&harness, "finance", &review).await;
     import(&harness, &file("2,00;Wykonana")).await;
     import(&harness, &file("4,00;Odrzucona")).await;
     assert_eq!(open(&harness), [149_075, 149_375]);
