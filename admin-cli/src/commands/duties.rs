@@ -8,7 +8,6 @@ use crate::{
     },
     output::{
         columns::{KeyValues, or_dash},
-        generated_secrets::{GeneratedSecrets, Submission},
         list::{ListArgs, ListOptions},
         result::{CliError, CommandOutput},
     },
@@ -211,51 +210,13 @@ impl SetCommand {
     }
 }
 
-/// Sets a TLD's escrow, and that of the TLDs inside it that have none.
 async fn set_escrow(client: &Client, request: SetSftpDestination) -> Result<CommandOutput, CliError> {
-    let list = ListDuties { tld: Some(request.tld.clone()), days: Some(0) };
+    let mut output = CommandOutput::receipt(&client.call(&request).await?, IS_SET)?;
     // A user who may not list duties can still set the destination.
-    let before = client.call(&list).await;
-    let mut inner = Vec::new();
-    if let Ok(view) = &before
-        && is_whole(&request)
-    {
-        let labels = |tld: &str| tld.trim_matches('.').split('.').count();
-        inner.extend(view.without_escrow.iter().filter(|tld| labels(tld) > labels(&request.tld)).cloned());
-    }
-
-    let result = client.call(&request).await;
-    if inner.is_empty() {
-        let mut output = CommandOutput::receipt(&result?, IS_SET)?;
-        match before.and(client.call(&list).await) {
-            Ok(view) => output.text += &(render_without_escrow(&view) + &expiring_keys(&view.destinations)),
-            Err(error) => output.text += &format!("Warning: inner TLDs may still lack escrow: {error}\n"),
-        }
-        return Ok(output);
-    }
-
-    // Each TLD may wait for an approval of its own.
-    let mut output = Submission::from_result(result)?.render(IS_SET, GeneratedSecrets::default())?;
-    for tld in inner {
-        let what = format!("the same is set for {tld}");
-        let submission =
-            Submission::from_result(client.call(&SetSftpDestination { tld, ..request.clone() }).await)?;
-        output.text += &submission.render(&what, GeneratedSecrets::default())?.text;
-    }
-    if let Ok(view) = client.call(&list).await {
-        output.text += &expiring_keys(&view.destinations);
+    if let Ok(view) = client.call(&ListDuties { tld: Some(request.tld), days: Some(0) }).await {
+        output.text += &(render_without_escrow(&view) + &expiring_keys(&view.destinations));
     }
     Ok(output)
-}
-
-/// Whether a request has all that a new destination needs. Stored keys can't be read, so they can't be copied.
-fn is_whole(request: &SetSftpDestination) -> bool {
-    request.host.is_some()
-        && request.user.is_some()
-        && request.host_keys.is_some()
-        && request.ssh_key.is_some()
-        && request.recipient_key.is_some()
-        && request.signing_key.is_some()
 }
 
 impl SftpArgs {

@@ -90,7 +90,8 @@ impl DestinationCredentials {
         tld: &DomainName,
         channel: Channel,
     ) -> Result<DestinationCredentials, ApiError> {
-        let key = duties::credentials_key(tld, channel);
+        let owner = duties::destination_owner(view, tld, channel)?;
+        let key = duties::credentials_key(owner.as_ref().unwrap_or(tld), channel);
         let Some(sealed) = sealed_values::get(view, &key)? else {
             return Ok(DestinationCredentials::default());
         };
@@ -352,8 +353,16 @@ pub struct RemoveDestination {
 
 impl Mutation for RemoveDestination {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
-        let (tld, _) = find_tld(&context.view().await?, &self.tld)?;
-        let remove = DestinationRemove { tld, channel: self.kind.into() };
+        let view = context.view().await?;
+        let (tld, _) = find_tld(&view, &self.tld)?;
+        let channel = self.kind.into();
+        if let Some(owner) = duties::destination_owner(&view, &tld, channel)?
+            && owner != tld
+        {
+            let message = format!("{tld} has no destination of its own, and uses that of {owner}");
+            return Err(ApiError::bad_request("tld", message));
+        }
+        let remove = DestinationRemove { tld, channel };
         Ok(Prepared::with_reason(Command::DestinationRemove(remove), self.reason))
     }
 }

@@ -73,6 +73,9 @@ fn would_change(view: &View, command: &Command, name: &DomainName, tld: &Tld) ->
         }
         Ok(kinds)
     };
+    let has_own_destination = |channel: duties::Channel| {
+        duties::destination_owner(view, name, channel).map(|owner| owner.as_ref() == Some(name))
+    };
 
     Ok(match command {
         Command::TldPause(it) => tld.defer(state_time(view)) < it.until,
@@ -88,9 +91,9 @@ fn would_change(view: &View, command: &Command, name: &DomainName, tld: &Tld) ->
             }
             _ => false,
         },
-        // Missing escrow has a check of its own, and the other duties are per contract.
-        Command::DestinationSet(it) => duties::destination(view, name, it.channel)?.is_some(),
-        Command::DestinationRemove(it) => duties::destination(view, name, it.channel)?.is_some(),
+        // Escrow is inherited, and the other duties are per contract.
+        Command::DestinationSet(it) => has_own_destination(it.channel)?,
+        Command::DestinationRemove(it) => has_own_destination(it.channel)?,
         _ => true,
     })
 }

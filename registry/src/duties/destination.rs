@@ -1,4 +1,6 @@
 //! Where a TLD's deposits and reports go, and the credentials for it.
+//!
+//! A deposit doesn't include the TLDs inside its own. So these inherit the escrow destination, unless they have one.
 
 use super::{invalid, midnight, queue_deposit_report};
 use crate::{
@@ -201,7 +203,7 @@ impl Rule for DestinationSet {
         let key = (self.tld.clone(), self.channel);
         let old = ctx.get(&DESTINATION, &key)?;
         let new = Destination {
-            since: old.as_ref().map_or(ctx.at, |old| old.since),
+            since: destination(ctx, &self.tld, self.channel)?.map_or(ctx.at, |used| used.since),
             endpoint: self.endpoint.clone(),
             replaced: (old.is_some() && Feature::SecretReplacementTimes.is_on(ctx)?).then_some(ctx.at),
         };
@@ -230,8 +232,9 @@ impl Rule for DestinationRemove {
 
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         ctx.by.ensure_operator()?;
-        let old = load(ctx, &self.tld, self.channel)?;
-        ctx.remove(&DESTINATION, &(self.tld.clone(), self.channel), &old)?;
+        let key = (self.tld.clone(), self.channel);
+        let old = ctx.get(&DESTINATION, &key)?.ok_or_else(|| missing(&self.tld, self.channel))?;
+        ctx.remove(&DESTINATION, &key, &old)?;
         sealed_values::set(ctx, &credentials_key(&self.tld, self.channel), None)?;
         Ok(Reply::Ok)
     }
@@ -242,22 +245,55 @@ pub fn credentials_key(tld: &DomainName, channel: Channel) -> SealedKey {
     (format!("destination {}", channel.as_str()), tld.to_string())
 }
 
+/// The TLD whose destination and credentials `tld` uses: itself, or one around it. `None`: there is none.
+pub fn destination_owner(
+    db: &impl Read,
+    tld: &DomainName,
+    channel: Channel,
+) -> Result<Option<DomainName>, StorageError> {
+    let is_inherited = channel == Channel::Escrow && Feature::InnerTldsInheritEscrow.is_on(db)?;
+    let mut candidate = Some(tld.clone());
+    while let Some(name) = candidate {
+        if db.has(&DESTINATION, &(name.clone(), channel))? {
+            return Ok(Some(name));
+        }
+        candidate = if is_inherited { name.parent() } else { None };
+    }
+    Ok(None)
+}
+
+/// A TLD's own destination, or the one that it inherits.
 pub fn destination(
     db: &impl Read,
     tld: &DomainName,
     channel: Channel,
 ) -> Result<Option<Destination>, StorageError> {
-    db.get(&DESTINATION, &(tld.clone(), channel))
+    let Some(owner) = destination_owner(db, tld, channel)? else { return Ok(None) };
+    let Some(found) = db.get(&DESTINATION, &(owner.clone(), channel))? else { return Ok(None) };
+    if owner == *tld {
+        return Ok(Some(found));
+    }
+    // Nothing is due for the time before the inner TLD existed.
+    Ok(db.get(&TLD, tld)?.map(|inner| Destination { since: found.since.max(inner.created), ..found }))
 }
 
 pub(super) fn load(db: &impl Read, tld: &DomainName, channel: Channel) -> Result<Destination, RuleError> {
-    let name = channel.as_str();
-    destination(db, tld, channel)?.ok_or_else(|| {
-        invalid(format!("{tld} has no destination {name}: see `namingo-admin duty set --help`"))
-    })
+    destination(db, tld, channel)?.ok_or_else(|| missing(tld, channel))
 }
 
-/// All destinations, by TLD.
+fn missing(tld: &DomainName, channel: Channel) -> RuleError {
+    let name = channel.as_str();
+    invalid(format!("{tld} has no destination {name}: see `namingo-admin duty set --help`"))
+}
+
+/// All destinations, inherited ones too, by TLD.
 pub fn destinations(db: &impl Read) -> Result<Vec<(DomainName, Channel, Destination)>, StorageError> {
-    db.range(&DESTINATION, ..).map(|row| row.map(|((tld, channel), found)| (tld, channel, found))).collect()
+    let mut all = Vec::new();
+    for tld in db.row_keys(&TLD, ..) {
+        let tld = tld?;
+        for channel in Channel::ALL {
+            all.extend(destination(db, &tld, channel)?.map(|found| (tld.clone(), channel, found)));
+        }
+    }
+    Ok(all)
 }

@@ -14,7 +14,7 @@ pub(crate) mod schedule;
 pub(crate) use destination::is_plain;
 pub use destination::{
     ApiEndpoint, Channel, Destination, DestinationRemove, DestinationSet, Endpoint, SftpEndpoint,
-    credentials_key, destination, destinations,
+    credentials_key, destination, destination_owner, destinations,
 };
 pub use midnight_state::{midnight_in, settled};
 pub use record_step::{DeliveryRecord, DeliveryStep};

@@ -284,6 +284,7 @@ features! {
         "What pays a month that had ended on the day of the payment is no advance, and no invoice deducts an advance of a \
          later month.";
     ReverseChargeAdvances = 10, "A payment in advance from another member state gets an advance invoice with reverse charge.";
+    InnerTldsInheritEscrow = 10, "A TLD without an escrow destination has that of the nearest TLD around it.";
     CreditsReduceUnpaidInvoices = 10, "A credit that names no invoice or entry is for the unpaid invoices, oldest first.";
     PaymentsTaxedByTheirDay = 10,
         "A payment that is posted later is taxed by the countries and the seller's settings of its own day.";

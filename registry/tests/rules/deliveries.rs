@@ -234,3 +234,29 @@ fn removing_a_destination_erases_its_credentials() {
     fixture.operate(remove(Channel::Escrow));
     assert_eq!(secrets(), 0);
 }
+
+#[test]
+fn an_inner_tld_has_the_escrow_of_the_nearest_one_around_it_from_its_creation_on() {
+    for level in [9, 10] {
+        let fixture = Fixture::at_level(level);
+        fixture.operate(set(Channel::Escrow));
+        fixture.operate(set(Channel::IcannApi));
+        fixture.advance(3 * DAY);
+        for inner in ["co.example", "x.co.example"] {
+            fixture.operate(create_tld(new_tld(inner, registry::tld::DataModel::Minimum, &[], "CO")));
+        }
+        let deposited = || {
+            let mut all = duties::duties(&fixture.view(), fixture.now(), 7).unwrap();
+            all.retain(|duty| duty.id.tld == name("x.co.example") && duty.id.period <= fixture.now());
+            Vec::from_iter(all.into_iter().map(|duty| (duty.id.kind, duty.id.period)))
+        };
+        let expected = if level == 9 { vec![] } else { vec![(DeliveryKind::Deposit, START.plus_days(3))] };
+        assert_eq!(deposited(), expected);
+
+        let Command::DestinationSet(mut own) = set(Channel::Escrow) else { unreachable!() };
+        own.tld = name("co.example");
+        fixture.operate(Command::DestinationSet(own));
+        let owner = duties::destination_owner(&fixture.view(), &name("x.co.example"), Channel::Escrow);
+        assert_eq!(owner.unwrap(), (level == 10).then(|| name("co.example")));
+    }
+}

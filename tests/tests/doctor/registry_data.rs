@@ -151,13 +151,11 @@ fn escrow_includes_the_zones_inside_a_tld() {
     escrow::set_destination(&registry, &agent, "escrow example");
     expect(&registry, &["no escrow:example", "no escrow:com.example"]);
 
-    // A change of one option is no destination for a later TLD.
     admin(&registry, "tld create org.example --minimum-data");
-    for command in ["duty set escrow example --part-kib 64", "duty list --tld example"] {
-        let output = admin(&registry, command);
-        assert!(output.contains("No deposit has the domains of org.example."), "{output}");
-    }
-    expect(&registry, &["no escrow:example", "warning escrow:org.example"]);
+    registry.wait_until("a later TLD is deposited too", || {
+        registry.try_admin(1, &["duty", "show", "deposit", "org.example"]).1.contains("delivered")
+    });
+    assert_refused(&registry, "duty remove escrow org.example --reason test", "uses that of example");
 
     agent.change_host_key();
     admin(&registry, "duty resend deposit example --reason test");
