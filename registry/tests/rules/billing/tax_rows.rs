@@ -10,7 +10,7 @@ use crate::{
 };
 use registry::{
     Command, Timestamp,
-    billing::{self, Currency, ExchangeRates, ManualEntry, Money, Seller, TaxRow, VatAt},
+    billing::{self, Currency, ExchangeRates, ManualEntry, Money, RecordPayment, Seller, TaxRow, VatAt},
     registrar::{PostalAddress, RegistrarSetBilling},
 };
 
@@ -133,6 +133,32 @@ fn a_credit_for_an_invoice_has_its_tax_rates_and_its_exchange_rate() {
 }
 
 #[test]
+fn write_offs_that_name_no_invoice_cancel_the_tax_of_the_unpaid_ones() {
+    let rate = |millionths: u64| ExchangeRates::from([(dollar(), millionths)]);
+    for (level, expected) in [(9, vec!["-16.80"]), (10, vec!["-1.05", "-18.90", "-8.40"])] {
+        let fixture = on_credit(Fixture::at_level(level), declaring_in_euros());
+        charge_dollars(&fixture, "alpha", 10_000);
+        fixture.advance(32 * DAY);
+        close(&fixture, "2026-01", &rate(900_000));
+        charge_dollars(&fixture, "alpha", 5000);
+        fixture.advance(30 * DAY);
+        close(&fixture, "2026-02", &rate(800_000));
+
+        // The second credit finds January's invoice still open, and exceeds both by 10.00.
+        charge_dollars(&fixture, "alpha", -6000);
+        charge_dollars(&fixture, "alpha", -10_000);
+        fixture.advance(30 * DAY);
+        close(&fixture, "2026-03", &rate(500_000));
+        reconciled(&fixture, "2026-03");
+
+        let taxes =
+            Vec::from_iter(rows(&fixture, "2026-03").iter().map(|it| it.tax_in_tax_currency.unwrap()));
+        assert_eq!(taxes, Vec::from_iter(expected.into_iter().map(euro)), "level {level}");
+        assert!(billing::unpaid_invoices(&fixture.view()).unwrap().is_empty());
+    }
+}
+
+#[test]
 fn the_sales_list_gets_an_exchange_rate_at_every_level() {
     for level in [8, 9] {
         let fixture = on_credit(Fixture::at_level(level), declaring_in_euros());
@@ -197,4 +223,46 @@ fn a_reversal_credits_its_own_advance_with_reverse_charge() {
 
     fixture.done(&operator().with_reason("mistake"), reverse("alpha", first));
     assert_eq!(["2026-01", "2026-02"].map(|of| eu_sales(&fixture, of)), [0, 300_000]);
+}
+
+#[test]
+fn an_advance_with_reverse_charge_needs_no_exchange_rate() {
+    let fixture = on_credit(Fixture::new(), Seller { vat_at: VatAt::Payment, ..declaring_in_euros() });
+    move_to_germany(&fixture, "beta");
+    fixture.operate(set_account("beta", dollar(), None));
+    fixture.operate(record_payment("beta", Money { units: 10_000, currency: dollar() }, "bank 1"));
+    charge_dollars(&fixture, "alpha", 100);
+    fixture.advance(32 * DAY);
+    close(&fixture, "2026-01", &ExchangeRates::from([(dollar(), 900_000)]));
+
+    let sales = reconciled(&fixture, "2026-01").intra_eu_sales;
+    assert_eq!(Vec::from_iter(sales.iter().map(|sale| sale.net_in_tax_currency)), [Some(euro("90.00"))]);
+}
+
+#[test]
+fn a_payment_is_taxed_as_on_its_day_whatever_changes_until_it_is_posted() {
+    let taxing_payments = || Seller { vat_at: VatAt::Payment, ..seller() };
+    let tax_of_late_payment = |level: u8, first: Seller, change: &dyn Fn(&Fixture)| {
+        let fixture = on_credit(Fixture::at_level(level), first);
+        let day = Some(fixture.now());
+        fixture.advance(DAY);
+        change(&fixture);
+        fixture.advance(DAY);
+        let money = euro("1210.00");
+        let payment = RecordPayment { registrar: "alpha".into(), money, reference: "bank 1".into(), day };
+        fixture.operate(Command::RecordPayment(payment));
+        Vec::from_iter(rows(&fixture, "2026-01").iter().map(|it| it.tax.units))
+    };
+    let moves = |fixture: &Fixture| move_to_germany(fixture, "alpha");
+    let stops = |fixture: &Fixture| drop(fixture.operate(set_seller(seller())));
+    let begins_twice = |fixture: &Fixture| {
+        fixture.operate(set_seller(taxing_payments()));
+        fixture.operate(set_seller(Seller { payment_days: 7, ..taxing_payments() }));
+    };
+
+    for (level, taxed_then, taxed_now) in [(9, vec![], vec![21_000]), (10, vec![21_000], vec![])] {
+        assert_eq!(tax_of_late_payment(level, taxing_payments(), &moves), taxed_then);
+        assert_eq!(tax_of_late_payment(level, taxing_payments(), &stops), taxed_then);
+        assert_eq!(tax_of_late_payment(level, seller(), &begins_twice), taxed_now);
+    }
 }
