@@ -9,12 +9,12 @@ use registry::{
     Actor, Command, Outcome, Refusal, Reply, Request, StampedRequest, SvTridGenerator, Timestamp,
     billing::InvoiceNumber,
     cluster::{
-        lost_changes::{LostChange, RandomSecret},
+        lost_changes::{LostChange, RandomSecret, Remedy},
         node::{self, NodeAllocate},
         upgrade::UpgradeNote,
     },
     crypto::{
-        keys,
+        keys::{self, KeyFingerprint},
         recovery_key::RecoveryKeySet,
         seal::{Keys, RepositoryKeys},
     },
@@ -22,6 +22,7 @@ use registry::{
         apply::{CommittedEntry, apply_batch},
         feature_level::{self, LevelRaise, OLDEST_SERVED},
     },
+    key_rotation::{KeyActivate, KeyPropose, KeyRetire},
     repository::{
         restore_hold::RestoreHold,
         skipped_numbers::{NumberSeries, NumbersSkip},
@@ -118,7 +119,7 @@ impl RestoreTarget {
         let RestoreTarget { store, log, mut staging } = self;
         let view = store.view();
         let digest_offset = verify_state(&view)?;
-        let keys = available.select(&needed_by(&view)?)?;
+        let mut keys = available.select(&needed_by(&view)?)?;
         staging.ensure_sandbox_matches(registry::repository::is_sandbox(&view)?)?;
 
         let mut removed = Vec::new();
@@ -156,6 +157,7 @@ impl RestoreTarget {
         }
 
         if let Some(loss) = loss.as_mut().filter(|_| repeats_revocations) {
+            commands.replace_retired_key(loss, &mut keys)?;
             commands.repeat_all(loss, &keys)?;
         }
 
@@ -285,6 +287,31 @@ impl BootstrapCommands<'_> {
             self.execute(UpgradeNote::Ready.remove())?;
         }
         Ok(())
+    }
+
+    /// Rotates the sealing key, if the current one is among those that must be retired again.
+    fn replace_retired_key(
+        &mut self,
+        loss: &TakenBack,
+        secrets: &mut SealingKeys,
+    ) -> Result<(), BackupError> {
+        let current = keys::current(&self.store.view())?;
+        let retires_current = |change: &LostChange| match &change.repeat {
+            Some(Remedy::Commands(all)) => {
+                matches!(all[..], [Command::KeyRetire(KeyRetire { epoch, .. })] if Some(epoch) == current)
+            }
+            _ => false,
+        };
+        if !loss.changes.iter().any(|(change, _)| retires_current(change)) {
+            return Ok(());
+        }
+
+        let epoch = keys::next(&self.store.view())?;
+        let secret = random_bytes()?;
+        let fingerprint = KeyFingerprint(config::fingerprint(&secret));
+        secrets.insert(epoch, secret);
+        self.execute(Command::KeyPropose(KeyPropose { epoch, fingerprint }))?;
+        self.execute(Command::KeyActivate(KeyActivate { epoch, fingerprint })).map(drop)
     }
 
     fn repeat_all(&mut self, loss: &mut TakenBack, secrets: &SealingKeys) -> Result<(), BackupError> {

@@ -129,7 +129,7 @@ commands! {
     Reseal(Box<Reseal>) "reseal" since 1, family Other,
         approval registrar_access, locks ignored, loss routine, resend no, step_up never;
     KeyRetire(KeyRetire) "key_retire" since 1, family Other,
-        approval always, locks unrelated, loss setting, resend no, step_up never;
+        approval always, locks unrelated, loss compared, resend no, step_up never;
     AuthInfoUnset(Box<AuthInfoUnset>) "authinfo_unset" since 1, family Other,
         approval never, locks ignored, loss routine, resend no, step_up never;
     KeyRetired(KeyRetired) "key_retired" since 1, family Other,

@@ -1,13 +1,15 @@
 //! What a restore to an earlier moment takes back: protections, money, privacy, decisions and settings.
 //!
 //! Two states are compared. The *restored* one is that of the chosen moment. The *lost* one has the rest of the log
-//! too. A protection counts only for an object of the restored state. No rule depends on this module.
+//! too. A protection counts only for an object of the restored state, or for a name that it would sell again. No rule depends on this module.
 
 mod access;
 mod commands;
 mod declared;
 mod holds;
+mod new_domains;
 mod remedy;
+mod retired_keys;
 mod secrets;
 
 pub use commands::{has_succeeded, is_examined, of_command};
@@ -36,7 +38,7 @@ words! {
     pub enum LostKind {
         Revocation = "revocation",
         Password = "password",
-        /// A hold or a lock of a domain.
+        /// A hold or a lock of a domain, or the registration of a name.
         Hold = "hold",
         Suspension = "suspension",
         Erasure = "erasure",
@@ -93,6 +95,7 @@ pub fn compare(
             all.listed.push(change);
         }
     }
+    all.listed.extend(retired_keys::compare(restored, lost)?);
     all.listed.extend(suspended_registrants(restored, lost)?);
 
     let mut counts: BTreeMap<LostKind, usize> = BTreeMap::new();
@@ -141,13 +144,14 @@ fn object_protections(
 
     let mut found = Vec::new();
     for name in domains {
-        if let Some(old) = restored.get(&DOMAIN, name)?
-            && let Some(new) = lost.get(&DOMAIN, name)?
-            && new.id == old.id
-            && new.row == key
-        {
-            found.extend(secrets::of_domain(name, &old, &new));
-            found.extend(holds::of_domain(restored, lost, name, &old, &new)?);
+        let Some(new) = lost.get(&DOMAIN, name)?.filter(|new| new.row == key) else { continue };
+        match restored.get(&DOMAIN, name)? {
+            Some(old) if old.id == new.id => {
+                found.extend(secrets::of_domain(name, &old, &new));
+                found.extend(holds::of_domain(restored, lost, name, &old, &new)?);
+            }
+            Some(_) => {}
+            None => found.extend(new_domains::reserve(restored, lost, name, &new)?),
         }
     }
     for handle in contacts {

@@ -10,6 +10,7 @@ use crate::{
     },
     cases::{lock_act, people, request_lock, respond},
     fixture::*,
+    key_rotation,
     refusals::domain_lifecycle::statuses,
     retention::{named, settings},
 };
@@ -491,4 +492,29 @@ fn a_lost_suspension_of_a_user_is_repeated() {
     restore.lose_all([suspend_user("eve")]);
     assert_eq!(restore.repeat(), ["repeated revocation: access of the suspended user eve"]);
     assert_eq!(auth::active_user(&restore.restored.view(), "eve", START).unwrap(), None);
+}
+
+#[test]
+fn a_name_that_was_registered_since_is_not_for_sale_again() {
+    let mut restore = Restore::after(|_| ());
+    restore.lose(&ALPHA, create_delegated("shop.example", &[]));
+
+    assert_eq!(restore.repeat(), ["repeated hold: shop.example: reserved for alpha"]);
+    assert!(matches!(
+        restore.restored.run(&BETA, create_delegated("shop.example", &[])),
+        Outcome::Refused(_)
+    ));
+}
+
+#[test]
+fn a_key_that_was_retired_since_ends_at_the_same_time() {
+    let mut restore = Restore::after(|fixture| {
+        key_rotation::make_current(fixture, 1);
+        key_rotation::make_current(fixture, 2);
+    });
+    restore.lose_all([key_rotation::retire(1, restore.lost.now().plus_days(1))]);
+
+    assert_eq!(restore.repeat(), ["repeated revocation: encryption key 1"]);
+    let epochs = |fixture: &Fixture| registry::crypto::keys::all(&fixture.view()).unwrap();
+    assert_eq!(epochs(&restore.restored), epochs(&restore.lost));
 }
