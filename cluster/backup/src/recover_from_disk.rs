@@ -5,7 +5,7 @@
 //! backups have are examined as in a restore to an earlier moment.
 
 use crate::{
-    BackupError, HistoryPoint, RestoredCluster,
+    BackupError, HistoryPoint, RestoredCluster, TakenBack,
     bootstrap_new_cluster::{Predecessor, RestoreTarget},
     former_members,
     recovery_archive::OldBackups,
@@ -39,6 +39,8 @@ pub struct RecoveryOptions {
     pub is_dry_run: bool,
     /// Doesn't repeat the protections and erasures that only the backups have, and so needs no backups.
     pub skips_repetition: bool,
+    /// Goes on although the backups have writes that the disk lacks.
+    pub gives_up_writes: bool,
 }
 
 /// What a recovery from a disk would lose, as far as the disk shows.
@@ -179,13 +181,19 @@ impl StoppedNode {
 ///
 /// # Errors
 /// The node is running, or its files are damaged; the configuration has a mistake; a key is missing; what must be
-/// repeated is not known. In these cases, no new files are left behind.
+/// repeated is not known; the backups have later writes. In these cases, no new files are left behind.
 pub async fn recover(options: RecoveryOptions) -> Result<(RecoveryLoss, RestoredCluster), BackupError> {
-    let RecoveryOptions { dir, keys, config, is_dry_run, skips_repetition } = options;
+    let RecoveryOptions { dir, keys, config, is_dry_run, skips_repetition, gives_up_writes } = options;
     let disk = spawn_blocking(move || load(&dir, keys.as_deref(), &config, is_dry_run)).await??;
 
     let mut warnings = Vec::new();
     let archived = disk.backups.examine(&disk.target, disk.end, skips_repetition, &mut warnings).await?;
+    if !is_dry_run && !gives_up_writes && archived.loss.as_ref().is_some_and(TakenBack::has_writes) {
+        return Err(BackupError::Refused(
+            "the backups have writes that this disk lacks, so use `backup restore`. To give those writes up, add --force"
+                .to_owned(),
+        ));
+    }
 
     let loss = disk.loss.clone();
     let mut recovered = spawn_blocking(move || bootstrap(disk, archived, is_dry_run)).await??;

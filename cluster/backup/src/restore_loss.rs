@@ -39,6 +39,13 @@ pub struct TakenBack {
     pub events: BTreeMap<String, usize>,
 }
 
+impl TakenBack {
+    /// Whether it is more than the cluster's routine.
+    pub fn has_writes(&self) -> bool {
+        !self.changes.is_empty() || !self.events.is_empty()
+    }
+}
+
 /// Whether a lost change was repeated in the restored state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Repetition {

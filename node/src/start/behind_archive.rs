@@ -301,7 +301,7 @@ fn explain(context: &StartContext<'_>, missing: &MissingWrites) -> String {
          1. If the machine was rolled back, get the writes back. Stop this node, and run:\n     \
          namingo-admin backup restore --from {location} --keys KEY_FILE --config NEW_FILE\n\
          2. To give the writes up, stop this node, and run:\n     \
-         namingo-admin cluster recover --from {dir} --config NEW_FILE\n\
+         namingo-admin cluster recover --from {dir} --config NEW_FILE --force\n\
          3. If a copy made the writes and this is the original, stop the copy, and run:\n     \
          namingo-admin backup continue-here\n\
          NEW_FILE is a copy of {config} in the same folder, with another data_dir. KEY_FILE is the recovery key.\n\

@@ -122,7 +122,9 @@ fn a_recovery_from_an_old_disk_repeats_protections_and_skips_archived_invoice_nu
     assert!(shell.run(&format!("{recover} --no-repeat")).contains("WARNING: It is not known"));
     shell.run("rmdir backup; mv unmounted backup");
 
-    let lost = &shell.json(&format!("{recover} --yes"))["lost"];
+    let refusal = shell.try_run(&format!("{recover} --yes")).unwrap_err();
+    assert!(refusal.contains("use `backup restore`"), "{refusal}");
+    let lost = &shell.json(&format!("{recover} --force --yes"))["lost"];
     assert_eq!(lost["next_invoice_numbers"][0], "2027-000124", "{lost}");
     let changes = lost["changes"].as_array().unwrap().iter();
     let repeated = Vec::from_iter(changes.filter(|it| it["repeated"] == true).map(|it| &it["object"]));

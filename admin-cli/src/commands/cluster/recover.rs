@@ -8,7 +8,7 @@ use crate::{
     },
     target_node::TargetNode,
 };
-use backup::{RecoveryLoss, RecoveryOptions, RestoredCluster, UncertainCommand};
+use backup::{RecoveryLoss, RecoveryOptions, RestoredCluster, TakenBack, UncertainCommand};
 use clap::Args;
 use config::{ClusterFile, command_hint::quote};
 use serde::Serialize;
@@ -29,6 +29,9 @@ pub struct RecoverArgs {
     /// not be readable
     #[arg(long)]
     no_repeat: bool,
+    /// Give up the writes that the backups have after this disk
+    #[arg(long)]
+    force: bool,
     /// Execute the recovery. Without this, the command makes a dry run in a temporary directory, and shows what
     /// would be lost
     #[arg(long)]
@@ -60,7 +63,7 @@ struct UncertainCommandReport {
 impl RecoverArgs {
     pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
         target.note_other_config(&self.config);
-        let RecoverArgs { from, config, keys, no_repeat, yes } = self;
+        let RecoverArgs { from, config, keys, no_repeat, force, yes } = self;
         // The recovery itself reports a mistake in the file.
         if let Ok(file) = ClusterFile::load(&config) {
             file.install_http_proxy();
@@ -72,6 +75,7 @@ impl RecoverArgs {
             config: config.clone(),
             is_dry_run: !yes,
             skips_repetition: no_repeat,
+            gives_up_writes: force,
         };
         let (loss, bootstrapped) = Box::pin(backup::recover(options)).await?;
         let text = render_loss(&loss) + &render_skipped(&bootstrapped);
@@ -85,10 +89,17 @@ impl RecoverArgs {
         let keys = keys.map(|file| format!(" --keys {}", quote(file))).unwrap_or_default();
         let from = quote(from);
         let config = quote(config);
-        let more = format!(
-            "Nothing is changed yet. Compare other disks that are left. To recover from this one:\n  \
-             namingo-admin cluster recover --from {from} --config {config}{keys}{no_repeat} --yes"
-        );
+        let command =
+            format!("namingo-admin cluster recover --from {from} --config {config}{keys}{no_repeat}");
+        let more = if bootstrapped.loss.as_ref().is_some_and(TakenBack::has_writes) {
+            format!(
+                "Nothing is changed yet. `backup restore` would keep those writes. To give them up:\n  {command} --force --yes"
+            )
+        } else {
+            format!(
+                "Nothing is changed yet. Compare other disks that are left. To recover from this one:\n  {command} --yes"
+            )
+        };
         CommandOutput::new(&report, text + &archived + &more)
     }
 }
