@@ -60,7 +60,6 @@ checks! {
     Programs "programs" "users" "No shared Unix user has more rights than a program needs.",
     ProgramKeys "program-keys" "users" "No program's account can request changes that need approval.",
     MassChanges "mass-changes" "users" "No alarm for mass changes is open.",
-    Undo "undo" "users" "An undo can bring back the former data of contacts.",
     Credentials "credentials" "users" "Every registrar has an EPP password.",
     PasswordOnly "password-only" "users" "Every registrar needs a client certificate or an allowed network, besides its password.",
     ClientCertificates "client-certificates" "users" "No registrar's client certificate expires soon.",

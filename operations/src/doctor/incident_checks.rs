@@ -1,11 +1,8 @@
-//! Checks for open alarms about mass changes, and says what an undo can't bring back.
+//! Checks for open alarms about mass changes.
 
-use super::{
-    DoctorCheck::{MassChanges, Undo},
-    DoctorFinding, FindingStatus,
-};
+use super::{DoctorCheck::MassChanges, DoctorFinding};
 use crate::ApiError;
-use registry::{audit::mass_changes, contact, registrar, repository, view::state_time};
+use registry::{audit::mass_changes, registrar, view::state_time};
 use std::collections::BTreeMap;
 use storage::View;
 
@@ -23,12 +20,6 @@ pub(super) fn check(view: &View) -> Result<Vec<DoctorFinding>, ApiError> {
         let message = format!("Unusually many domains of {handle} have changed or left since {since}.");
         let command = format!("namingo-admin undo review --registrar {handle} --since {since}");
         found.push(MassChanges.warning(&handle, message).with_step(step).with_command(command));
-    }
-
-    if contact::are_supported(view)? && repository::load(view)?.settings.retention.former_contact_days == 0 {
-        let note = "Former contact data is not kept, so an undo can't bring back contacts that a thief changes or \
-                    deletes. `privacy retention --former-contact-days` keeps it.";
-        found.push(Undo.finding(FindingStatus::Ok, "", note));
     }
     Ok(found)
 }

@@ -56,7 +56,6 @@ doctor-check-redirects = Freigabe von Umleitungen
 doctor-check-programs = Konten von Programmen
 doctor-check-program-keys = Schlüssel von Programmen
 doctor-check-mass-changes = Alarme bei Massenänderungen
-doctor-check-undo = Rückgängig machen
 doctor-check-credentials = EPP-Zugangsdaten
 doctor-check-account = Abrechnungskonten
 doctor-check-retention = Aufbewahrung

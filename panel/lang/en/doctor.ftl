@@ -56,7 +56,6 @@ doctor-check-redirects = Approval of redirects
 doctor-check-programs = Accounts of programs
 doctor-check-program-keys = Keys of programs
 doctor-check-mass-changes = Alarms for mass changes
-doctor-check-undo = Undo
 doctor-check-credentials = EPP credentials
 doctor-check-account = Billing accounts
 doctor-check-retention = Retention

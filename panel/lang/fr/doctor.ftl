@@ -56,7 +56,6 @@ doctor-check-redirects = Validation des redirections
 doctor-check-programs = Comptes de programmes
 doctor-check-program-keys = Clés des programmes
 doctor-check-mass-changes = Alertes de modifications massives
-doctor-check-undo = Annulation
 doctor-check-credentials = Identifiants EPP
 doctor-check-account = Comptes de facturation
 doctor-check-retention = Conservation

@@ -56,7 +56,6 @@ doctor-check-redirects = Goedkeuring van omleidingen
 doctor-check-programs = Accounts van programma’s
 doctor-check-program-keys = Sleutels van programma’s
 doctor-check-mass-changes = Alarmen voor massale wijzigingen
-doctor-check-undo = Ongedaan maken
 doctor-check-credentials = EPP-inloggegevens
 doctor-check-account = Factuurrekeningen
 doctor-check-retention = Bewaartermijnen

@@ -7,6 +7,7 @@ mod retention;
 mod sandbox;
 pub mod skipped_numbers;
 
+pub(crate) use retention::FORMER_CONTACT_DAYS;
 pub use retention::RetentionSettings;
 pub use sandbox::{counterparty, is_counterparty, is_sandbox};
 
@@ -23,7 +24,7 @@ use crate::{
     types::{domain_name::DomainName, roid, time::Timestamp},
 };
 use serde::{Deserialize, Serialize};
-use storage::{Read, Record};
+use storage::{Read, Record, StorageError};
 
 /// Policy of the whole repository.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -138,19 +139,22 @@ impl Rule for SettingsSet {
             return Err(Refusal::RepositoryInvalid { field: field.into(), reason: reason.into() }.into());
         }
 
-        ctx.replace(
-            &tables::REPOSITORY,
-            &0,
-            &old,
-            &Repository { settings: self.settings.clone(), ..old.clone() },
-        )?;
-        if Feature::SettingsHistory.is_on(ctx)? {
-            // so an approval notices that somebody else has changed the settings
-            ctx.emit(Event::Settings(Box::new(old.settings)));
-        }
-
+        write_settings(ctx, old, self.settings.clone())?;
         Ok(Reply::Ok)
     }
+}
+
+pub(crate) fn write_settings(
+    ctx: &mut RuleContext<'_>,
+    old: Repository,
+    settings: RepositorySettings,
+) -> Result<(), StorageError> {
+    ctx.replace(&tables::REPOSITORY, &0, &old, &Repository { settings, ..old.clone() })?;
+    if Feature::SettingsHistory.is_on(ctx)? {
+        // so an approval notices that somebody else has changed the settings
+        ctx.emit(Event::Settings(Box::new(old.settings)));
+    }
+    Ok(())
 }
 
 /// Creates the repository, before any TLD or registrar.
@@ -201,13 +205,18 @@ impl Rule for RepositoryCreate {
             return Err(invalid("roid_suffix", "1 to 8 letters, digits and underscores").into());
         }
 
+        let mut settings = RepositorySettings::default();
+        if Feature::SafeDefaults.is_on(ctx)? {
+            settings.retention.former_contact_days = FORMER_CONTACT_DAYS;
+        }
+
         let repository = Repository {
             name: self.name.clone(),
             roid_suffix: self.roid_suffix.clone(),
             documentation_addresses: self.documentation_addresses,
             still_clock: self.still_clock,
             held_since: None,
-            settings: RepositorySettings::default(),
+            settings,
         };
         ctx.insert(&tables::REPOSITORY, &0, &repository)?;
         crate::auth::approval::set_defaults(ctx)?;

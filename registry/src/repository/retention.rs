@@ -6,6 +6,8 @@ use storage::{Read, StorageError};
 
 /// The longest period, in days: 30 years.
 const DAYS_MAX: u16 = 10_958;
+/// How long a new registry keeps former contact data, and so how long an undo can bring it back.
+pub(crate) const FORMER_CONTACT_DAYS: u16 = 90;
 
 /// Periods in days. 0 turns one off.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -11,6 +11,7 @@ use crate::{
         scheduler,
         tables::{APPROVAL_SETTINGS, REPOSITORY},
     },
+    repository::{self, FORMER_CONTACT_DAYS, RepositorySettings},
     tld::{self, DataModel, Policy},
 };
 use storage::{Read, StorageError};
@@ -25,6 +26,18 @@ const ALL: &[UnsafeDefault] = &[
         risk: "One staff user alone can act as a registrar.",
         replaced_with: Feature::SafeDefaults,
         repair: Repair::Approval(|settings| settings.registrar_access = true),
+    },
+    UnsafeDefault {
+        key: "former_contact_days",
+        former: "0",
+        safe: "90",
+        risk: "No undo can bring back a contact that was overwritten or deleted.",
+        replaced_with: Feature::SafeDefaults,
+        repair: Repair::Repository(|settings| {
+            if settings.retention.former_contact_days == 0 {
+                settings.retention.former_contact_days = FORMER_CONTACT_DAYS;
+            }
+        }),
     },
     UnsafeDefault {
         key: "authinfo_reset",
@@ -55,6 +68,7 @@ pub struct UnsafeDefault {
 #[derive(Clone, Copy, Debug)]
 enum Repair {
     Approval(fn(&mut ApprovalSettings)),
+    Repository(fn(&mut RepositorySettings)),
     Policy(fn(&mut Policy)),
 }
 
@@ -100,9 +114,7 @@ pub fn in_policy(policy: &Policy) -> impl Iterator<Item = &'static UnsafeDefault
 pub fn pending(db: &impl Read, level: u8) -> Result<Vec<UnsafeSetting>, StorageError> {
     let mut found = Vec::new();
     // A new cluster raises its level before it has any settings.
-    if db.get(&REPOSITORY, &0)?.is_none() {
-        return Ok(found);
-    }
+    let Some(repository) = db.get(&REPOSITORY, &0)? else { return Ok(found) };
 
     let current = feature_level::current(db)?;
     for default in ALL {
@@ -113,6 +125,11 @@ pub fn pending(db: &impl Read, level: u8) -> Result<Vec<UnsafeSetting>, StorageE
             Repair::Approval(repair) => {
                 let settings = approval::settings(db)?;
                 if repaired(&settings, repair) != settings {
+                    found.push(UnsafeSetting { default, tld: None });
+                }
+            }
+            Repair::Repository(repair) => {
+                if repaired(&repository.settings, repair) != repository.settings {
                     found.push(UnsafeSetting { default, tld: None });
                 }
             }
@@ -135,6 +152,11 @@ pub(super) fn replace(ctx: &mut RuleContext<'_>, level: u8) -> Result<(), RuleEr
         }
         match setting.default.repair {
             Repair::Approval(repair) => repair(&mut settings),
+            Repair::Repository(repair) => {
+                let old = repository::load(ctx)?;
+                let new = repaired(&old.settings, repair);
+                repository::write_settings(ctx, old, new)?;
+            }
             Repair::Policy(repair) => policy_repairs.extend(setting.tld.map(|name| (name, repair))),
         }
     }
