@@ -209,6 +209,12 @@ impl<'u> Undo<'u> {
         let mut changes = self.object.changes(self.planner.view, self.scopes.first_row)?;
         // A rotation of the keys writes the same data again.
         changes.retain(|change| change.row.command_kind() != Some(CommandKind::Reseal));
+
+        // The registry only ends or postpones a change of address, which belongs to the update that began it. As
+        // somebody else's change, it would protect a thief's data.
+        for change in changes.iter_mut().filter(|change| change.row.by == Actor::System) {
+            change.kinds.retain(|kind| *kind != ChangeType::ContactData);
+        }
         Ok(changes)
     }
 

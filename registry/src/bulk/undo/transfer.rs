@@ -104,7 +104,8 @@ impl Undo<'_> {
     ) -> Result<(), PlanError> {
         let transfer = links.first().and_then(|link| of(&link.after).2);
         let pending = transfer.filter(|it| it.status == TransferStatus::Pending);
-        let mut from_request = links.iter().skip_while(|link| of(&link.before).2 == of(&link.after).2);
+        // A pause may have moved its deadline since the request.
+        let mut from_request = links.iter().skip_while(|link| is_pending(of(&link.before).2));
         let (Some(pending), Some(request)) = (pending, from_request.next()) else { return Ok(()) };
 
         let is_locked =
