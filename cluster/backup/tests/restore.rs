@@ -79,6 +79,7 @@ impl Harness {
             roid_suffix: "LAB".into(),
             documentation_addresses: true,
             still_clock: false,
+            is_dev: false,
         };
         first_commands(repository).into_iter().for_each(|command| harness.run(command));
         harness.run(Command::KeyPropose(KeyPropose { epoch: 1, fingerprint }));

@@ -101,7 +101,7 @@ impl Jobs {
         mail: Option<mail::MailSettings>,
     ) {
         let operator = reseal_migrated_contacts::operator_certificate(bundle);
-        tasks.spawn(self.clone().run_scheduler(bundle.manifest.clone(), operator, demo.clock().is_some()));
+        tasks.spawn(self.clone().run_scheduler(bundle.manifest.clone(), operator, demo));
 
         // These also work on an edge, where the span names the partition in the log.
         tasks.spawn(self.clone().announce_address(file.clone()).in_current_span());
@@ -186,12 +186,12 @@ impl Jobs {
         }
     }
 
-    /// Runs until the task is dropped. With `frozen_clock`, a new repository is for tests, and its clock is frozen.
+    /// Runs until the task is dropped. `dev_mode` says whether a new repository is for tests.
     async fn run_scheduler(
         self,
         bootstrap: BootstrapManifest,
         operator: Option<[u8; 32]>,
-        frozen_clock: bool,
+        dev_mode: DevMode,
     ) {
         let mut job = self.leader_job("scheduler", SCHEDULER);
         let progress = job.progress();
@@ -208,7 +208,7 @@ impl Jobs {
 
             let work = async {
                 bootstrapped = bootstrapped
-                    || self.bootstrap_repository(&bootstrap.repository, frozen_clock).await
+                    || self.bootstrap_repository(&bootstrap.repository, dev_mode).await
                         && self.add_first_administrator(operator).await;
                 self.cluster.finish_membership_change().await;
                 self.run_due_tasks(last_progress.1.elapsed() >= HEARTBEAT_INTERVAL, &progress).await?;
@@ -233,7 +233,7 @@ impl Jobs {
     }
 
     /// Bootstraps the repository at the newest feature level. Returns `true` once it exists.
-    async fn bootstrap_repository(&self, policy: &RepositoryConfig, frozen_clock: bool) -> bool {
+    async fn bootstrap_repository(&self, policy: &RepositoryConfig, dev_mode: DevMode) -> bool {
         let Ok(view) = self.cluster.view(Freshness::Linearizable).await else { return false };
         if registry::repository::load(&view).is_ok() {
             return true;
@@ -252,7 +252,8 @@ impl Jobs {
             name: policy.name.clone(),
             roid_suffix: policy.roid_suffix.clone(),
             documentation_addresses: policy.documentation_addresses,
-            still_clock: frozen_clock,
+            still_clock: dev_mode.clock().is_some(),
+            is_dev: dev_mode != DevMode::Off,
         };
         let create =
             if policy.sandbox { self.sandbox_create(found) } else { Ok(Command::RepositoryCreate(found)) };

@@ -368,6 +368,7 @@ impl Harness {
             roid_suffix: "TEST".into(),
             documentation_addresses: true,
             still_clock: false,
+            is_dev: false,
         };
         if is_sandbox {
             let counterparty_password =

@@ -56,6 +56,7 @@ fn registry(svtrids: &SvTridGenerator, domains: usize) -> Standalone {
             roid_suffix,
             documentation_addresses: true,
             still_clock: false,
+            is_dev: false,
         }),
         Command::LevelRaise(LevelRaise { to: feature_level::NEWEST }),
         Command::TldCreate(Box::new(TldCreate { name: "xx".into(), roid_suffix: "XX".into(), policy })),

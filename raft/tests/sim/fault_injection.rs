@@ -78,6 +78,7 @@ impl World {
             roid_suffix: "SIM".into(),
             documentation_addresses: true,
             still_clock: false,
+            is_dev: false,
         };
         let created = client_workload::submit(self, 1, operator(), Command::RepositoryCreate(found)).await;
         client_workload::ensure_done(created, "the creation of the repository")?;

@@ -509,6 +509,7 @@ impl Harness {
             roid_suffix: "LAB".into(),
             documentation_addresses: true,
             still_clock: false,
+            is_dev: false,
         };
         assert!(matches!(self.submit(&leader, Command::RepositoryCreate(found)).await, Ok(Outcome::Done(_))));
         let tld = registry::tld::TldCreate {

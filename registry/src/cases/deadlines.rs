@@ -1,7 +1,7 @@
 //! The scheduled tasks of a case: it returns from registrars, staff are alerted, and the reporter and the
 //! attachments are erased.
 
-use super::{ACTION_HOURS, CaseState, CaseStep, DomainCase, by_number, write};
+use super::{ACTION_HOURS, CaseState, CaseStep, DomainCase, MeasureKind, by_number, write};
 use crate::{
     HOUR_MS, TaskName, Timestamp,
     crypto::document,
@@ -11,6 +11,7 @@ use crate::{
         rule::RuleContext,
         scheduler::{ScheduledTask, TaskKind},
     },
+    tld,
 };
 use storage::{Read, StorageError};
 
@@ -42,6 +43,17 @@ impl DomainCase {
         self.alert = (!self.category.is_abuse()).then(|| due.plus_ms(-WARNING_MS).max(ctx.at));
     }
 
+    /// Whether its registrars were given their present deadline before `at`.
+    fn was_referred_before(&self, at: Timestamp) -> bool {
+        let last = self.history.iter().rfind(|entry| {
+            matches!(
+                entry.step,
+                CaseStep::Measure { kind: MeasureKind::Refer, .. } | CaseStep::Deadline { .. }
+            )
+        });
+        last.is_some_and(|entry| entry.at < at)
+    }
+
     pub(super) fn return_to_staff(&mut self, ctx: &RuleContext<'_>, state: CaseState) {
         self.state = state;
         self.set_deadline(ctx, ctx.at.plus_ms(i64::from(ACTION_HOURS) * HOUR_MS));
@@ -62,6 +74,14 @@ pub(crate) fn run_task(ctx: &mut RuleContext<'_>, number: u64) -> Result<TaskNam
             ctx.count_changed(new.attachments.iter().map(|it| it.parts.len()).sum());
             new.attachments.drain(..).try_for_each(|it| it.erase(ctx))?;
             (None, TaskName::CaseReporterErase)
+        }
+        // Abuse can't wait, so a deadline that staff set during a pause holds.
+        CaseState::Referred
+            if let Some(pause) = tld::longest_pause(ctx, ctx.at)?
+                && old.was_referred_before(pause.from) =>
+        {
+            new.due = Some(pause.until);
+            (None, TaskName::Defer)
         }
         CaseState::Referred => {
             new.return_to_staff(ctx, CaseState::Unanswered);

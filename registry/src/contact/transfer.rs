@@ -14,6 +14,7 @@ use crate::{
         tables::CONTACT_TRANSFER,
     },
     poll::message::{PollMessage, TransferEndCause},
+    tld,
     types::{
         authinfo::{AuthInfo, AuthProof},
         time::{DAY_MS, Timestamp},
@@ -210,7 +211,19 @@ pub(crate) fn reassign(
 pub(crate) fn run_task(ctx: &mut RuleContext<'_>, handle: &str) -> Result<TaskName, RuleError> {
     let (id, old) = by_handle(ctx, handle)?.ok_or(RuleError::Superseded)?;
     let mut new = old.clone();
-    let Some(pending) = old.pending_transfer().filter(|transfer| transfer.action <= ctx.at) else {
+    let overdue_transfer = old.pending_transfer().filter(|transfer| transfer.action <= ctx.at);
+
+    if let Some(pause) = tld::longest_pause(ctx, ctx.at)? {
+        if let Some(transfer) = overdue_transfer {
+            new.transfer = Some(Transfer { action: pause.until, ..*transfer });
+        } else if let Some(change) = &mut new.pending_email {
+            change.until = pause.until;
+        }
+        write(ctx, id, Some(&old), Some(&mut new))?;
+        return Ok(TaskName::Defer);
+    }
+
+    let Some(pending) = overdue_transfer else {
         new.end_email_change(ctx, false);
         write(ctx, id, Some(&old), Some(&mut new))?;
         return Ok(TaskName::EmailChangeDeadline);

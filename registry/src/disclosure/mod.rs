@@ -23,6 +23,7 @@ pub use automatic_decision::{RegistrantContact, Triage, automatic_disclosure, ev
 pub use collect_disclosed_data::DisclosureCollect;
 pub use enter_letter::DisclosureEnter;
 pub use record_data_access::DisclosureReveal;
+pub(crate) use registrant::extend_objection_periods;
 pub use registrant::{DisclosureObjection, list_disclosed, list_objectable};
 pub use requester_account::{
     RequesterAccount, RequesterClose, RequesterOpen, RequesterToken, find_account, list_accounts,

@@ -1,10 +1,11 @@
 //! The registrant's side: who received their data, and their response before staff decide.
 
 use super::{
-    DisclosureRequest, by_number, find, not_found, object_name, submit_request::ensure_system, write,
+    DisclosureRequest, by_number, find, list_open, not_found, object_name, submit_request::ensure_system,
+    write,
 };
 use crate::{
-    ContactId, DisclosureId,
+    ContactId, DisclosureId, DomainName, Feature,
     crypto::seal::Sealed,
     engine::{
         outcome::Reply,
@@ -19,6 +20,8 @@ use storage::{Read, StorageError};
 
 /// How many disclosures a registrant sees.
 const LOG_MAX: usize = 200;
+/// How many open requests an outage examines.
+const EXTENDED_MAX: usize = 10_000;
 
 /// The registrant responds before staff decide. This ends the objection period.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -54,6 +57,30 @@ impl Rule for DisclosureObjection {
         write(ctx, self.number, Some(&old), Some(&new))?;
         Ok(Reply::Ok)
     }
+}
+
+/// Gives a TLD's registrants back the time to object that they have lost in an outage since `last`. The end of the
+/// TLD's pause would be too late, because requests must be answered within days.
+pub(crate) fn extend_objection_periods(
+    ctx: &mut RuleContext<'_>,
+    tld_name: &DomainName,
+    last: Timestamp,
+) -> Result<(), StorageError> {
+    if !Feature::WiderPauses.is_on(ctx)? {
+        return Ok(());
+    }
+
+    for (number, old) in list_open(ctx, EXTENDED_MAX)? {
+        let mut new = old.clone();
+        if let Some(period) = &mut new.objection_period
+            && last < period.until
+            && old.name.parent().as_ref() == Some(tld_name)
+        {
+            period.until = period.until.plus_ms(ctx.at.0 - last.0);
+            write(ctx, number, Some(&old), Some(&new))?;
+        }
+    }
+    Ok(())
 }
 
 fn list_for_registrant(

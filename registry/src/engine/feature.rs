@@ -278,6 +278,9 @@ features! {
     TldDeletionSaysToWait = 9, "If only its published zone keeps a TLD from being deleted, the refusal says to wait.";
 
     SafeDefaults = 10, "A raise replaces the former defaults that staff don't keep, and ends the notes about the upgrade.";
+    WiderPauses = 10,
+        "A pause also moves the deadlines of contacts, of requests for registry locks and of referrals. An outage extends \
+         objection periods. A test registry has no outages.";
     ReservationsKeepNotes = 10, "A name that is reserved or blocked without a note keeps the note that it has.";
     RegistrarsKeepAnOwner = 10, "The last of a registrar's users who can manage users can't give that up.";
     EndedMonthsKeepTheirTax = 10,

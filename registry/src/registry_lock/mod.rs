@@ -242,6 +242,15 @@ pub(crate) fn run_task(ctx: &mut RuleContext<'_>, name: &DomainName) -> Result<T
         return Ok(TaskName::LockContactsErase);
     }
 
+    if let Some(request) = new.request.as_mut().filter(|request| request.until <= ctx.at)
+        && let Some(until) = tld::for_domain(ctx, name)?.paused_until(ctx.at)
+        && Feature::WiderPauses.is_on(ctx)?
+    {
+        request.until = until;
+        write(ctx, name, Some(&old), Some(&new))?;
+        return Ok(TaskName::Defer);
+    }
+
     let (event, task) = if new.unlocked_until.take_if(|until| *until <= ctx.at).is_some() {
         (Some(LockEvent::Locked), TaskName::LockRelock)
     } else if new.request.take_if(|request| request.until <= ctx.at).is_some() {

@@ -39,9 +39,18 @@ pub struct Repository {
     /// Since when nothing is sent to the outside ([`crate::repository::restore_hold`]).
     pub held_since: Option<Timestamp>,
     pub settings: RepositorySettings,
+    /// Whether `namingo-node dev` has made it.
+    #[serde(with = "storage::Since::<10>")]
+    pub is_dev: bool,
 }
 
 impl Record for Repository {}
+
+/// Whether the registry is only for trying things. Its time jumps, and nobody waits for it or for its mail.
+pub(crate) fn is_test_registry(db: &impl Read) -> Result<bool, StorageError> {
+    // A still clock is enough, because `dev` didn't mark its registries before level 10.
+    Ok(db.get(&tables::REPOSITORY, &0)?.is_some_and(|it| it.is_dev || it.still_clock))
+}
 
 /// Settings for all TLDs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -164,6 +173,8 @@ pub struct RepositoryCreate {
     pub roid_suffix: String,
     pub documentation_addresses: bool,
     pub still_clock: bool,
+    #[serde(with = "storage::Since::<10>")]
+    pub is_dev: bool,
 }
 
 /// The repository's policy.
@@ -217,6 +228,7 @@ impl Rule for RepositoryCreate {
             still_clock: self.still_clock,
             held_since: None,
             settings,
+            is_dev: self.is_dev,
         };
         ctx.insert(&tables::REPOSITORY, &0, &repository)?;
         crate::auth::approval::set_defaults(ctx)?;

@@ -5,7 +5,8 @@
 
 use super::{Tld, all, by_name, write};
 use crate::{
-    Actor, CommandField, DomainName, HOUR_MS, Outcome, Refusal, Reply, RuleError, TaskName, Timestamp,
+    Actor, CommandField, DomainName, Feature, HOUR_MS, Outcome, Refusal, Reply, RuleError, TaskName,
+    Timestamp, disclosure,
     engine::{
         apply::{Attempt, attempt},
         event::Event,
@@ -14,7 +15,7 @@ use crate::{
         scheduler,
     },
     poll::message::PollMessage,
-    registrar,
+    registrar, repository,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -24,6 +25,8 @@ use storage::{Read, StorageError, Tx};
 pub const PAUSE_DAYS_MAX: u16 = 30;
 /// How long a TLD is paused after an outage.
 const OUTAGE_PAUSE_DAYS: u16 = 7;
+/// The shortest outage that pauses a new TLD.
+pub(crate) const OUTAGE_PAUSE_HOURS: u32 = 12;
 
 /// The last pause of a TLD. It stays stored after its end, because tasks may run late.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -60,6 +63,15 @@ pub fn defer_for(
         super::NameLocation::Registrable { tld, .. } => tld.defer(deadline),
         _ => deadline,
     })
+}
+
+/// The pause at `at` that ends last. It moves the deadlines of what belongs to no single TLD, such as a contact.
+pub(crate) fn longest_pause(db: &impl Read, at: Timestamp) -> Result<Option<Pause>, StorageError> {
+    if !Feature::WiderPauses.is_on(db)? {
+        return Ok(None);
+    }
+    let paused = all(db)?.into_iter().filter(|(_, tld)| tld.paused_until(at).is_some());
+    Ok(paused.filter_map(|(_, tld)| tld.pause).max_by_key(|pause| pause.until))
 }
 
 /// Pauses a TLD, or extends its pause.
@@ -137,6 +149,9 @@ pub(crate) fn pause_after_outage(
     if hours < 1 {
         return Ok(());
     }
+    if repository::is_test_registry(&*tx)? && Feature::WiderPauses.is_on(&*tx)? {
+        return Ok(());
+    }
 
     for (name, old) in all(&*tx)? {
         let threshold = i64::from(old.policy.outage_pause_hours);
@@ -150,7 +165,10 @@ pub(crate) fn pause_after_outage(
             Some(pause) if last < pause.until || scheduler::is_due(&*tx, pause.until)? => pause.from,
             _ => last.plus_ms(1),
         };
-        let rule = |ctx: &mut RuleContext<'_>| Ok(begin(ctx, &name, &old, Pause { from, until }, true)?);
+        let rule = |ctx: &mut RuleContext<'_>| {
+            begin(ctx, &name, &old, Pause { from, until }, true)?;
+            Ok(disclosure::extend_objection_periods(ctx, &name, last)?)
+        };
         match attempt(tx, &Actor::System, now, writer, None, rule)? {
             Attempt::Done((), events) => {
                 let outcome = Outcome::Done(Reply::Ok);

@@ -311,6 +311,7 @@ pub fn create_repository(name: &str, roid_suffix: &str) -> Command {
         roid_suffix: roid_suffix.into(),
         documentation_addresses: false,
         still_clock: false,
+        is_dev: false,
     })
 }
 
@@ -535,7 +536,15 @@ pub fn repository() -> Repository {
     let still_clock = false;
     let held_since = None;
     let rules = RepositorySettings::default();
-    Repository { name, roid_suffix, documentation_addresses, still_clock, held_since, settings: rules }
+    Repository {
+        name,
+        roid_suffix,
+        documentation_addresses,
+        still_clock,
+        held_since,
+        settings: rules,
+        is_dev: false,
+    }
 }
 
 pub fn prepared(handle: &str, data: &ContactData) -> PreparedContact {

@@ -255,6 +255,7 @@ fn bootstrap_commands() -> &'static [Command] {
                 roid_suffix: "NAMINGO".to_owned(),
                 documentation_addresses: true,
                 still_clock: false,
+                is_dev: false,
             }),
             zone("test", "TEST", Policy { data: DataModel::Maximum, contacts, ..Policy::default() }),
             zone("example", "EXAMPLE", Policy::default()),

@@ -121,6 +121,7 @@ fn repository(old: old::Repository) -> Repository {
         roid_suffix,
         documentation_addresses,
         still_clock: false,
+        is_dev: false,
         held_since: None,
         settings: rules,
     }

@@ -59,6 +59,7 @@ impl Fixture {
             roid_suffix: "TEST".into(),
             documentation_addresses: true,
             still_clock: false,
+            is_dev: false,
         }));
         for (name, data) in [("test", DataModel::Maximum), ("example", DataModel::Minimum)] {
             let policy = Policy { data, ..Policy::default() };

@@ -139,6 +139,7 @@ impl Node {
             roid_suffix: "TEST".into(),
             documentation_addresses: true,
             still_clock: false,
+            is_dev: false,
         };
         solo.run(
             Command::LevelRaise(LevelRaise { to: feature_level::NEWEST }),

@@ -118,6 +118,7 @@ impl Registrar {
             roid_suffix: "TEST".into(),
             documentation_addresses: true,
             still_clock: false,
+            is_dev: false,
         };
         let servers = ["a.nic.example 192.0.2.53", "ns.elsewhere.invalid"];
         let servers =

@@ -101,6 +101,7 @@ impl TestServer<Standalone> {
             roid_suffix: "NAMINGO".to_owned(),
             documentation_addresses: true,
             still_clock: false,
+            is_dev: false,
         }));
         server.operate(tld("example", DataModel::Minimum, &[], "EXAMPLE"));
         server.operate(registrar("alpha", None));

@@ -96,6 +96,7 @@ impl Seed {
             roid_suffix: "NAMINGO".into(),
             documentation_addresses: true,
             still_clock: false,
+            is_dev: false,
         }));
         self.tld("test", DataModel::Maximum, "TEST");
         self.tld("example", DataModel::Minimum, "EXAMPLE");

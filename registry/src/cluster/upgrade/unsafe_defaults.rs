@@ -12,7 +12,7 @@ use crate::{
         tables::{APPROVAL_SETTINGS, REPOSITORY},
     },
     repository::{self, FORMER_CONTACT_DAYS, RepositorySettings},
-    tld::{self, DataModel, Policy},
+    tld::{self, DataModel, OUTAGE_PAUSE_HOURS, Policy},
 };
 use storage::{Read, StorageError};
 
@@ -48,6 +48,18 @@ const ALL: &[UnsafeDefault] = &[
         repair: Repair::Policy(|policy| {
             if policy.data != DataModel::Minimum {
                 policy.authinfo_reset = true;
+            }
+        }),
+    },
+    UnsafeDefault {
+        key: "outage_pause_hours",
+        former: "0",
+        safe: "12",
+        risk: "Domains can be purged or transferred in an outage, while no registrar can act.",
+        replaced_with: Feature::SafeDefaults,
+        repair: Repair::Policy(|policy| {
+            if policy.outage_pause_hours == 0 {
+                policy.outage_pause_hours = OUTAGE_PAUSE_HOURS;
             }
         }),
     },

@@ -3,7 +3,7 @@
 
 use crate::{
     engine::feature_level::FIRST,
-    tld::{KEYS, Policy, PolicyKey, TransferContacts},
+    tld::{KEYS, OUTAGE_PAUSE_HOURS, Policy, PolicyKey, TransferContacts},
     types::authinfo::MinStrength,
 };
 
@@ -39,6 +39,7 @@ impl Policy {
             authinfo_bits: MinStrength::DEFAULT,
             transfer_contacts: TransferContacts::Copy,
             authinfo_reset: true,
+            outage_pause_hours: OUTAGE_PAUSE_HOURS,
             ..Policy::default()
         }
     }

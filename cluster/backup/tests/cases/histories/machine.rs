@@ -203,6 +203,7 @@ impl Machine {
             roid_suffix: "LAB".into(),
             documentation_addresses: true,
             still_clock: false,
+            is_dev: false,
         };
         let raise = LevelRaise { to: HISTORY_IDENTITY_SINCE - 1 };
         machine.run(START, Actor::System, Command::LevelRaise(raise));
