@@ -49,6 +49,7 @@ words! {
         Held = "held",
         Review = "review",
         Brake = "brake",
+        Unsent = "unsent",
     }
 }
 
@@ -63,8 +64,8 @@ pub struct CaseView {
     /// Why it was opened, such as `create`.
     pub reason: String,
     pub opened: DateTime,
-    /// `open`, `held` (its domains are out of the zone), `review` (staff must review it) or `brake` (the limit of
-    /// suspensions is reached).
+    /// `open`, `held` (its domains are out of the zone), `review` (staff must review it), `brake` (the limit of
+    /// suspensions is reached) or `unsent` (the deadline waits for the mail to the registrant).
     pub stands: Open<VerificationCaseStatus>,
     /// When its names leave the zone, or left it.
     pub hold: DateTime,
@@ -299,6 +300,7 @@ fn case_view(item: CaseItem) -> CaseView {
         case if case.review.is_some() => VerificationCaseStatus::Review,
         case if case.is_throttled => VerificationCaseStatus::Brake,
         case if case.is_suspended() => VerificationCaseStatus::Held,
+        case if case.unsent_since.is_some() => VerificationCaseStatus::Unsent,
         _ => VerificationCaseStatus::Open,
     };
     CaseView {

@@ -38,8 +38,8 @@ pub enum JobError {
     #[error("{0} records can't be decrypted; the log names them")]
     Undecryptable(usize),
     #[error(
-        "the TLD {0} verifies registrants, but cluster.toml has no [mail] section: they get no mail, and their domains \
-         will leave the zone; see docs/how-to/mail.md"
+        "the TLD {0} verifies registrants, but cluster.toml has no [mail] section: they get no mail, and their deadlines \
+         don't start; see docs/how-to/mail.md"
     )]
     NoMailServer(String),
     #[error("the leader has not confirmed this node's address {0}; the log says why")]

@@ -60,6 +60,7 @@ proof-verified-since = verifiziert am { $date }
 case-wanted = Fehlt
 case-review = zu prüfen
 case-braked = angehalten: Tageslimit für Deaktivierungen erreicht
+case-unsent = angehalten: E-Mail noch nicht gesendet
 case-out = deaktiviert
 case-asked = wartet auf den Inhaber
 case-leaves = Domains werden deaktiviert

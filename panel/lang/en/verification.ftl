@@ -60,6 +60,7 @@ proof-verified-since = verified on { $date }
 case-wanted = Missing
 case-review = needs review
 case-braked = paused: daily suspension limit reached
+case-unsent = paused: the email is not sent yet
 case-out = suspended
 case-asked = waiting for the registrant
 case-leaves = domains are suspended

@@ -60,6 +60,7 @@ proof-verified-since = vérifié le { $date }
 case-wanted = Manquant
 case-review = à examiner
 case-braked = en pause : limite quotidienne de suspensions atteinte
+case-unsent = en pause : e-mail pas encore envoyé
 case-out = suspendu
 case-asked = en attente du titulaire
 case-leaves = les domaines sont suspendus

@@ -60,6 +60,7 @@ proof-verified-since = geverifieerd op { $date }
 case-wanted = Ontbreekt
 case-review = te beoordelen
 case-braked = gepauzeerd: daglimiet voor opschortingen bereikt
+case-unsent = gepauzeerd: e-mail nog niet verzonden
 case-out = opgeschort
 case-asked = wacht op de houder
 case-leaves = domeinen worden opgeschort

@@ -13,7 +13,7 @@ use registry::{
     crypto::seal::{Keys, SealError},
     engine::event::StaffAlert,
     mail::{
-        MailNotice, MailNoticeKind, MailRecipient, outbox,
+        MailNotice, MailNoticeKind, MailRecipient, deadlines, outbox,
         outbox::{Addressee, DueMail, OutboxItem},
         registrant_link::RegistrantLink,
     },
@@ -82,7 +82,7 @@ pub(crate) fn prepare(
 ) -> Result<DraftOutcome, RuleError> {
     let (to, mut text, provider_request) = match &next.item {
         OutboxItem::Mail(mail) if is_stale(view, mail, next.at) => return Ok(DraftOutcome::Outdated),
-        OutboxItem::Mail(mail) => match registrant_mail(view, keys, settings, mail)? {
+        OutboxItem::Mail(mail) => match registrant_mail(view, keys, settings, mail, next.at)? {
             Ok(Some(written)) => written,
             Ok(None) => return Ok(DraftOutcome::Outdated),
             Err(reason) => return Ok(DraftOutcome::Unreadable(reason.to_string())),
@@ -151,6 +151,7 @@ fn registrant_mail(
     keys: &Keys,
     settings: &MailSettings,
     mail: &registry::mail::Mail,
+    written: Timestamp,
 ) -> Result<Result<Option<DraftParts>, SealError>, RuleError> {
     if let [MailNotice { to: MailRecipient::User { name }, kind: MailNoticeKind::User(about), .. }] =
         &*mail.notices
@@ -177,12 +178,13 @@ fn registrant_mail(
     };
 
     // A notice may have become obsolete while the mail was queued.
-    let mut notices = Vec::new();
+    let mut current: Vec<MailNotice> = Vec::new();
     for notice in addressed {
         if is_current(view, notice)? {
-            notices.push(notice);
+            current.extend(deadlines::dated(view, notice, written)?);
         }
     }
+    let mut notices = Vec::from_iter(&current);
     if notices.is_empty() {
         return Ok(Ok(None));
     }

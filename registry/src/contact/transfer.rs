@@ -104,7 +104,7 @@ impl Contact {
         let waiting = self
             .pending_email
             .as_ref()
-            .map(|waiting| ScheduledTask { at: waiting.until, kind: TaskKind::Lifecycle });
+            .map(|waiting| ScheduledTask { at: waiting.lapse_time(), kind: TaskKind::Lifecycle });
         [transfer, waiting].into_iter().flatten().min()
     }
 

@@ -298,6 +298,7 @@ impl ContactUpdate {
                         cltrid: self.cltrid.clone(),
                         svtrid: ctx.svtrid,
                         index: if crate::Feature::CompleteFreeze.is_on(ctx)? { ctx.row.0 } else { 0 },
+                        is_mail_unsent: mail::deadlines::await_mail(ctx)?,
                     },
                 }));
                 Claims::only(Claim::Email)

@@ -141,8 +141,8 @@ pub(super) fn receive(
         }
         Triage::Open(terms) => {
             if let Some((registrant_contact, _)) = found.filter(|_| terms.tell == NotifyWhen::Before) {
-                // a third of the time: a day, or 8 hours if it is urgent
-                let until = ctx.at.plus_ms(request.response_time_ms() / 3);
+                let until = ctx.at.plus_ms(request.objection_time_ms());
+                request.await_mail(ctx)?;
                 request.objection_period =
                     Some(ObjectionPeriod { registrant: registrant_contact, until, answered: None });
                 send_email(ctx, number, request, MailNoticeKind::Objection { request: number })?;
@@ -211,7 +211,11 @@ pub(super) fn close(
         is_notified: false,
     });
     if request.is_letter() {
+        // The mails about its objection period don't count for its copy.
+        request.is_mail_unsent = false;
+        request.mailed = None;
         return Ok(());
     }
+    request.await_mail(ctx)?;
     send_email(ctx, number, request, MailNoticeKind::Decision { request: number })
 }

@@ -83,6 +83,8 @@ impl Rule for DisclosureEnter {
             code: self.code,
             attempts_left: MAX_CODE_ATTEMPTS,
             collected: None,
+            is_mail_unsent: false,
+            mailed: None,
             documents: DisclosureDocuments {
                 application: Some(self.application.clone()),
                 ..DisclosureDocuments::default()

@@ -9,6 +9,7 @@ mod account_request;
 mod automatic_decision;
 mod collect_disclosed_data;
 mod enter_letter;
+mod mail_deadlines;
 mod record_data_access;
 mod registrant;
 mod requester_account;
@@ -22,6 +23,7 @@ pub use account_request::{AccountRequest, authenticate};
 pub use automatic_decision::{RegistrantContact, Triage, automatic_disclosure, evaluate, find_registrant};
 pub use collect_disclosed_data::DisclosureCollect;
 pub use enter_letter::DisclosureEnter;
+pub(crate) use mail_deadlines::{deadline_if_sent, start_deadline};
 pub use record_data_access::DisclosureReveal;
 pub(crate) use registrant::extend_objection_periods;
 pub use registrant::{DisclosureObjection, list_disclosed, list_objectable};
@@ -144,6 +146,12 @@ pub struct DisclosureRequest {
     pub attempts_left: u8,
     pub collected: Option<Timestamp>,
     pub documents: DisclosureDocuments,
+    /// Whether the mail that starts the present period is unsent.
+    #[serde(with = "storage::Since::<10>")]
+    pub is_mail_unsent: bool,
+    /// When that mail was sent, if the period has waited for it.
+    #[serde(with = "storage::Since::<10>")]
+    pub mailed: Option<Timestamp>,
 }
 
 impl Record for DisclosureRequest {}
@@ -218,13 +226,13 @@ impl DisclosureRequest {
 
     /// When the objection period ends, unless the registrant has responded.
     pub fn objection_deadline(&self, at: Timestamp) -> Option<Timestamp> {
-        let period = self.objection_period.filter(|period| period.answered.is_none() && at < period.until);
-        period.map(|period| period.until)
-    }
-
-    /// Until when the copy can be read.
-    pub fn collectable_until(&self) -> Option<Timestamp> {
-        self.documents.copy.as_ref().and(self.decision.as_ref()).map(|answer| answer.at.plus_ms(COLLECT_MS))
+        let period = self.objection_period.filter(|period| period.answered.is_none())?;
+        let mut until = period.until;
+        // The law demands an answer in time, so an unsent mail can't hold it up for longer.
+        if self.is_mail_unsent && self.decision.is_none() {
+            until = until.max(self.due()?);
+        }
+        (at < until).then_some(until)
     }
 
     /// The id of the contact whose data was disclosed, or who can object.
@@ -252,7 +260,7 @@ impl DisclosureRequest {
     }
 }
 
-/// Sends an email about a request to its requester or the registrant. An objection period begins when its email is sent.
+/// Sends an email about a request to its requester or the registrant. An objection period allows for the quota.
 fn send_email(
     ctx: &mut RuleContext<'_>,
     number: DisclosureId,
@@ -260,7 +268,9 @@ fn send_email(
     kind: MailNoticeKind,
 ) -> Result<(), RuleError> {
     let until = match kind {
-        MailNoticeKind::Confirm { .. } => Some(request.submitted.plus_ms(CONFIRM_MS)),
+        MailNoticeKind::Confirm { .. } => {
+            Some(request.mailed.unwrap_or(request.submitted).plus_ms(CONFIRM_MS))
+        }
         MailNoticeKind::Objection { .. } => request.objection_period.map(|period| period.until),
         _ => None,
     };

@@ -1,8 +1,7 @@
 //! The scheduled tasks of a request: warnings, and the deletion of stored data. None of them decides the request.
 
 use super::{
-    COLLECT_MS, CONFIRM_MS, DisclosureDocuments, DisclosureRequest, RETENTION_YEARS, WARNINGS, by_number,
-    send_email, write,
+    DisclosureDocuments, DisclosureRequest, RETENTION_YEARS, WARNINGS, by_number, send_email, write,
 };
 use crate::{
     DisclosureId, TaskName,
@@ -20,10 +19,10 @@ impl DisclosureRequest {
     /// The request's next scheduled task.
     pub fn next_task(&self) -> Option<ScheduledTask> {
         let at = match (self.received, &self.decision) {
-            (None, _) => Some(self.submitted.plus_ms(CONFIRM_MS)),
+            (None, _) => Some(self.lapse_time()),
             (Some(received), None) => self.next_warning(received),
             (Some(_), Some(answer)) => {
-                let copy = self.documents.copy.as_ref().map(|_| answer.at.plus_ms(COLLECT_MS));
+                let copy = self.collectable_until();
                 let notice = answer.notify_at.filter(|_| !answer.is_notified);
                 let delete_documents_at = self.documents_kept_until().filter(|_| !self.documents.is_empty());
                 [copy, notice, delete_documents_at].into_iter().flatten().min()
@@ -79,7 +78,7 @@ pub(crate) fn run_task(ctx: &mut RuleContext<'_>, number: DisclosureId) -> Resul
             send_email(ctx, number, &mut new, MailNoticeKind::Disclosed { request: number })?;
             TaskName::DisclosureTell
         }
-        Some(answer) if new.documents.copy.is_some() && answer.at.plus_ms(COLLECT_MS) <= ctx.at => {
+        Some(_) if old.collectable_until().is_some_and(|until| until <= ctx.at) => {
             new.documents.copy = None;
             TaskName::DisclosureClose
         }

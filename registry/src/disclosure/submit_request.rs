@@ -96,6 +96,8 @@ impl Rule for DisclosureSubmit {
             code: self.code,
             attempts_left: MAX_CODE_ATTEMPTS,
             collected: None,
+            is_mail_unsent: false,
+            mailed: None,
             documents: DisclosureDocuments {
                 application: Some(self.application.clone()),
                 ..DisclosureDocuments::default()
@@ -106,6 +108,7 @@ impl Rule for DisclosureSubmit {
         let number = DisclosureId(ctx.row.0);
         match who {
             RequesterKind::Anyone => {
+                request.await_mail(ctx)?;
                 send_email(ctx, number, &mut request, MailNoticeKind::Confirm { request: number })?;
             }
             _ => receive(ctx, number, &mut request, ctx.at, self.copy.as_ref())?,

@@ -189,6 +189,9 @@ impl Rule for MailDone {
         if waits.is_none() {
             super::registrant_message::forget(ctx, self.mail)?;
         }
+        if matches!(self.result, DeliveryResult::Sent | DeliveryResult::NoMailbox) {
+            super::deadlines::start(ctx, self.mail)?;
+        }
 
         (cursor.counts, cursor.day) = (cursor.counts_of(ctx.at), day_of(ctx.at));
         match self.result {

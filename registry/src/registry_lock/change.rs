@@ -19,9 +19,6 @@ use crate::{
 use serde::{Deserialize, Serialize};
 use storage::Read;
 
-/// How long contacts have to confirm a new lock, and any change of it.
-const LOCK_REQUEST_DAYS: u16 = 7;
-const CHANGE_REQUEST_DAYS: u16 = 1;
 const REQUESTS_PER_DAY: u16 = 100;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -186,9 +183,8 @@ impl RegistryLockAct {
         };
 
         self.count_request(ctx)?;
-        let days = if change == LockChange::Lock { LOCK_REQUEST_DAYS } else { CHANGE_REQUEST_DAYS };
         let number = ctx.row.0;
-        let until = ctx.at.plus_days(days);
+        let until = ctx.at.plus_days(change.days_to_confirm());
         let request = LockRequest {
             sponsor: found.sponsor,
             number,
@@ -196,6 +192,7 @@ impl RegistryLockAct {
             by: ctx.by.clone(),
             until,
             confirmed: Vec::new(),
+            is_mail_unsent: mail::deadlines::await_mail(ctx)?,
         };
         send_links(ctx, name, &lock.contacts, &request);
         lock.request = Some(request);
@@ -284,7 +281,7 @@ fn send_links(ctx: &mut RuleContext<'_>, name: &DomainName, contacts: &[u64], re
 /// Mails the links of a domain's open request again.
 pub(crate) fn resend_links(ctx: &mut RuleContext<'_>, name: &DomainName) -> Result<(), RuleError> {
     let Some(lock) = by_name(ctx, name)? else { return Ok(()) };
-    let Some(request) = lock.request.filter(|request| ctx.at < request.until) else { return Ok(()) };
+    let Some(request) = lock.request.filter(|request| ctx.at < request.lapse_time()) else { return Ok(()) };
     crate::registrar::ensure_confirmable(ctx, request.by.registrar(), request.number)?;
     send_links(ctx, name, &lock.contacts, &request);
     Ok(())

@@ -6,12 +6,14 @@
 mod change;
 mod fee;
 mod links;
+mod request_deadline;
 
 pub(crate) use change::resend_links;
 pub use change::{LockAction, NewLockChange, RegistryLockAct};
 pub use fee::yearly_fee;
 pub use links::dependencies;
 pub(crate) use links::using;
+pub(crate) use request_deadline::{deadline_if_sent, start_deadline};
 
 use crate::{
     Actor, Command, DomainName, Feature, TaskName, Timestamp,
@@ -90,6 +92,9 @@ pub struct LockRequest {
     pub until: Timestamp,
     /// The contacts who have confirmed. A new lock needs all of them, anything else one.
     pub confirmed: Vec<u64>,
+    /// Whether no mail to a contact has been sent yet. `until` moves when one is.
+    #[serde(with = "storage::Since::<10>")]
+    pub is_mail_unsent: bool,
 }
 
 /// The order is replicated: append only.
@@ -138,7 +143,7 @@ impl RegistryLock {
     fn next_task(&self) -> Option<ScheduledTask> {
         let erasure = self.former.as_ref().map(|former| former.until);
         let all =
-            [self.unlocked_until, self.renews, self.request.as_ref().map(|request| request.until), erasure];
+            [self.unlocked_until, self.renews, self.request.as_ref().map(LockRequest::lapse_time), erasure];
         all.into_iter().flatten().min().map(|at| ScheduledTask { at, kind: TaskKind::Lifecycle })
     }
 
@@ -242,7 +247,7 @@ pub(crate) fn run_task(ctx: &mut RuleContext<'_>, name: &DomainName) -> Result<T
         return Ok(TaskName::LockContactsErase);
     }
 
-    if let Some(request) = new.request.as_mut().filter(|request| request.until <= ctx.at)
+    if let Some(request) = new.request.as_mut().filter(|request| request.lapse_time() <= ctx.at)
         && let Some(until) = tld::for_domain(ctx, name)?.paused_until(ctx.at)
         && Feature::WiderPauses.is_on(ctx)?
     {
@@ -253,7 +258,7 @@ pub(crate) fn run_task(ctx: &mut RuleContext<'_>, name: &DomainName) -> Result<T
 
     let (event, task) = if new.unlocked_until.take_if(|until| *until <= ctx.at).is_some() {
         (Some(LockEvent::Locked), TaskName::LockRelock)
-    } else if new.request.take_if(|request| request.until <= ctx.at).is_some() {
+    } else if new.request.take_if(|request| request.lapse_time() <= ctx.at).is_some() {
         (Some(LockEvent::Lapsed), TaskName::LockRequestLapse)
     } else {
         new.renews = Some(fee::charge(ctx, name, &found)?);

@@ -377,8 +377,11 @@ impl VerificationReview {
         for (tld_name, _) in cases_of(ctx, id)? {
             let key = CaseKey::new(id, contact, &tld_name);
             let Some(old) = find(ctx, &key)? else { continue };
+            let policy = tld::by_name(ctx, &tld_name)?.ok_or(RuleError::Superseded)?.policy;
             let mut new = old.clone();
             if !self.unclear.intersection(old.wanted).is_empty() {
+                // A registrant who sends evidence knows of the case.
+                new.end_mail_wait(&policy, ctx.at);
                 new.review = old.review.or(Some(ctx.at));
             } else if !self
                 .insufficient
@@ -386,7 +389,7 @@ impl VerificationReview {
                 .intersection(old.wanted.union(self.verified))
                 .is_empty()
             {
-                new.resume(&tld::by_name(ctx, &tld_name)?.ok_or(RuleError::Superseded)?.policy, ctx.at);
+                new.resume(&policy, ctx.at);
             }
             if new != old {
                 write(ctx, &key, Some(&old), Some(&new))?;

@@ -1,7 +1,7 @@
 //! What a registrant still has to prove in a TLD, and by when. One case covers all the registrant's domains there, so
 //! one verification restores them all.
 
-use super::Claims;
+use super::{Claims, unsent_mail::REPEAT_DAYS};
 use crate::{
     ContactId, DAY_MS, ObjectId,
     contact::{self, Contact, fold_handle},
@@ -74,6 +74,9 @@ pub struct VerificationCase {
     /// How far the names are deleted, if that takes more than one step.
     pub(super) after: Option<DomainName>,
     pub(super) periods: Periods,
+    /// Since when the mail that announces the current deadline is unsent. Meanwhile no deadline passes.
+    #[serde(with = "storage::Since::<10>")]
+    pub unsent_since: Option<Timestamp>,
 }
 
 impl Record for VerificationCase {}
@@ -201,8 +204,13 @@ impl VerificationCase {
         self.delete.unwrap_or(self.hold)
     }
 
-    /// Schedules the next task after `at`: a reminder, or the deadline itself.
+    /// Schedules the next task after `at`: another mail in place of an unsent one, a reminder, or the deadline itself.
     pub(super) fn schedule(&mut self, at: Timestamp) {
+        if let Some(since) = self.unsent_since {
+            self.next = since.plus_days(REPEAT_DAYS);
+            return;
+        }
+
         let deadline = self.deadline();
         let reminders =
             self.periods.remind_days.iter().map(|days| deadline.plus_ms(-i64::from(*days) * DAY_MS));
@@ -220,6 +228,7 @@ impl VerificationCase {
         let mut new = self.clone();
         // The deletion of locked domains is tried again after the deadline.
         if let Some(tld) = tlds.get(tld_name)
+            && self.unsent_since.is_none()
             && let Some(until) = tld.paused_until(self.deadline().max(self.next))
         {
             match &mut new.delete {

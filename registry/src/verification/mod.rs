@@ -20,6 +20,7 @@ mod staff_actions;
 mod status_for_registrars;
 mod stored_on_contact;
 mod triggers;
+mod unsent_mail;
 pub mod yearly_statistics;
 
 pub use affected_domains::{case_affecting, is_suspended};
@@ -47,3 +48,4 @@ pub(crate) use triggers::{
     RecheckReason, Trigger, ensure_verified, on_contact_copy, on_registrant_change, on_renew, on_restore,
     on_transfer, recheck_all, request_verification,
 };
+pub(crate) use unsent_mail::{deadline_if_sent, is_replaced, start_deadline};

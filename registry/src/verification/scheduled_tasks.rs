@@ -5,6 +5,7 @@ use super::{
     affected_domains::{AffectedDomains, current_affected, next_batch},
     case::{CaseKey, find, write},
     notifications::{email_registrant, notify},
+    unsent_mail,
 };
 use crate::{
     ContactId, DAY_MS, Feature, TaskName,
@@ -98,6 +99,10 @@ pub(crate) fn run_task(
     let old = ctx.get(&CASE, &(id, tld_name.clone()))?.ok_or(RuleError::Superseded)?;
     let policy = &tlds.get(tld_name).ok_or(RuleError::Superseded)?.policy;
 
+    if old.unsent_since.is_some() {
+        return unsent_mail::write_again(ctx, &key, &contact, &old, policy);
+    }
+
     // Reminders count back from the new deadline.
     let mut deferred = old.deferred(ctx, tld_name)?;
     if deferred != old {
@@ -189,9 +194,11 @@ pub(super) fn suspend(
         delete: Some(delete),
         is_throttled: false,
         review: None,
+        unsent_since: None,
         ..old.clone()
     };
     new.schedule(ctx.at);
+    new.await_mail(ctx, contact)?;
     write(ctx, key, Some(old), Some(&new))?;
     ctx.emit(new.event(key, CaseTransition::Held));
     notify(ctx, key, contact, Some(&new), names, RegistrantEvent::Held)?;

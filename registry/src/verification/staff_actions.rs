@@ -172,7 +172,11 @@ impl Rule for CaseOpen {
                 revision: old.revision + 1,
                 ..old.clone()
             },
-            None => new_case(ctx, &tld.policy, CaseReason::Report, level.level.clone(), missing),
+            None => {
+                let mut case = new_case(ctx, &tld.policy, CaseReason::Report, level.level.clone(), missing);
+                case.await_mail(ctx, &contact)?;
+                case
+            }
         };
         write(ctx, &key, old.as_ref(), Some(&new))?;
 

@@ -180,6 +180,9 @@ pub(crate) fn request_verification(
     if let Some(before) = inherited {
         new.inherit(before, old.is_none(), ctx.at);
     }
+    if old.is_none() {
+        new.await_mail(ctx, &contact)?;
+    }
 
     domain.verification = Some(VerificationStatus::Requested { case: new.number, outside });
     let has_grown = old.as_ref().is_some_and(|old| old.wanted != new.wanted);
@@ -465,6 +468,7 @@ pub(super) fn new_case(
         next: hold,
         after: None,
         periods: Periods::of(policy),
+        unsent_since: None,
     };
     case.schedule(ctx.at);
     case
@@ -474,7 +478,8 @@ impl VerificationCase {
     /// Passing a name on gains no time: the new registrant has what the one before had left. If the new registrant has a case
     /// already, names that are out of the zone wait outside, and its other names keep their place.
     fn inherit(&mut self, before: &VerificationCase, is_new: bool, at: Timestamp) {
-        let left = |date: Timestamp| before.review.map_or(date, |since| date.plus_ms(at.0 - since.0));
+        let stopped = before.review.or(before.unsent_since);
+        let left = |date: Timestamp| stopped.map_or(date, |since| date.plus_ms(at.0 - since.0));
         match before.delete {
             Some(delete) if is_new => {
                 (self.hold, self.delete) = (before.hold, Some(left(delete)));
@@ -552,6 +557,16 @@ pub(crate) fn recheck_all(
         // if some names are out already, the others would follow at once, and only false data deserve that
         new.all |= is_false || !new.is_suspended();
         new.resume(policy, ctx.at);
+
+        let registry_asks = matches!(recheck, RecheckReason::Changed(_) | RecheckReason::Revoked(_));
+        if registry_asks && old.is_none() {
+            new.await_mail(ctx, contact)?;
+        }
+        // No mail can reach a false address, and none announces the suspension for false data.
+        if contact.refuted_claims().has(Claim::Email) || is_false && !new.is_suspended() {
+            new.end_mail_wait(policy, ctx.at);
+        }
+
         if is_false && !new.is_suspended() {
             let latest = ctx.at.plus_ms(i64::from(policy.verify_failed_days) * DAY_MS);
             if latest < new.hold {
@@ -567,7 +582,7 @@ pub(crate) fn recheck_all(
 
         let event = if is_false { RegistrantEvent::Failed } else { RegistrantEvent::Wanted };
         notify(ctx, &key, contact, Some(&new), &names, event)?;
-        if matches!(recheck, RecheckReason::Changed(_) | RecheckReason::Revoked(_)) {
+        if registry_asks {
             email_registrant(ctx, &key, contact, &new, &names, MailNoticeKind::VerificationRequest)?;
         }
     }

@@ -269,10 +269,7 @@ pub(super) fn missing_mail(context: &Context, policy: &Policy) -> Option<String>
     }
 
     let consequences = [
-        (
-            !policy.verify.is_empty(),
-            "registrants will not be asked to verify, and their domains will leave the zone",
-        ),
+        (!policy.verify.is_empty(), "registrants will not be asked to verify"),
         (policy.loss_warnings, "registrants will not be warned of a loss"),
         (policy.change_notices, "registrants will not be told of changes to their domains"),
         (policy.registrant_page, "registrants will get no link to their page"),

@@ -75,6 +75,7 @@ fn status(ctx: &RequestContext, item: &CaseItem) -> Inline {
         () if item.case.review.is_some() => Inline::warning(ctx.t("case-review")),
         () if item.case.is_throttled => Inline::warning(ctx.t("case-braked")),
         () if item.case.is_suspended() => Inline::Status(Severity::Error, Shape::Square, ctx.t("case-out")),
+        () if item.case.unsent_since.is_some() => Inline::warning(ctx.t("case-unsent")),
         () => Inline::Status(Severity::Neutral, Shape::Half, ctx.t("case-asked")),
     }
 }

@@ -1,0 +1,144 @@
+//! A case's deadline stands still until the mail server has taken the mail that announces it.
+//!
+//! Say that a case opens on 1 March with 25 days to verify, and the server is down until the 11th. On the 8th the case
+//! writes again, and that mail replaces the first. It is sent on the 11th, and states 5 April.
+
+use super::{
+    CaseTransition, Claim, RegistrantEvent, VerificationCase,
+    affected_domains::{affected, current_affected},
+    case::{CaseKey, write},
+    notifications::{email_registrant, notify},
+    scheduled_tasks::end,
+};
+use crate::{
+    DomainName, HOUR_MS, RuleError, TaskName, Timestamp,
+    contact::{self, Contact},
+    engine::{rule::RuleContext, tables::CASE},
+    mail::{MailNotice, MailNoticeKind, deadlines},
+    tld::{self, Policy, VerifyBy},
+};
+use storage::{Read, StorageError};
+
+/// After how many days a case writes again. By then its mail has been given up or dropped, unless the server is down.
+pub(super) const REPEAT_DAYS: u16 = 7;
+/// Registrars hear of a deadline that has moved by so much.
+const NOTABLE_DELAY_MS: i64 = HOUR_MS;
+
+impl VerificationCase {
+    /// Stops a deadline that begins now, if the registry will write to the registrant about it.
+    pub(super) fn await_mail(
+        &mut self,
+        ctx: &RuleContext<'_>,
+        contact: &Contact,
+    ) -> Result<(), StorageError> {
+        let registry_writes = self.is_suspended() || self.periods.by == VerifyBy::Registry;
+        if registry_writes && !contact.refuted_claims().has(Claim::Email) && deadlines::await_mail(ctx)? {
+            self.unsent_since = Some(ctx.at);
+            self.schedule(ctx.at);
+        }
+        Ok(())
+    }
+
+    /// Lets the deadline run. It moves by the time that it has waited.
+    pub(super) fn end_mail_wait(&mut self, policy: &Policy, at: Timestamp) {
+        let Some(since) = self.unsent_since.take() else { return };
+        let waited = at.0 - since.0;
+        if let Some(delete) = &mut self.delete {
+            *delete = delete.plus_ms(waited);
+        } else {
+            // `hold` was rounded up to a day of suspensions. A second's wait must not move it to the next one.
+            let unrounded = self.hold.plus_ms(waited).min(at.plus_days(policy.verify_days));
+            self.hold = self.hold.max(policy.next_suspension_time(unrounded));
+        }
+        self.schedule(at);
+    }
+}
+
+/// A case that waits for a mail, as it is stored and as it is once that mail is sent.
+struct WaitingCase {
+    tld: DomainName,
+    since: Timestamp,
+    old: VerificationCase,
+    started: VerificationCase,
+}
+
+fn waiting_case(
+    db: &impl Read,
+    notice: &MailNotice,
+    at: Timestamp,
+) -> Result<Option<WaitingCase>, StorageError> {
+    let Some(tld_name) = notice.name.as_ref().and_then(DomainName::parent) else { return Ok(None) };
+    let Some(old) = db.get(&CASE, &(notice.contact, tld_name.clone()))? else { return Ok(None) };
+    let Some(since) = old.unsent_since else { return Ok(None) };
+    let Some(tld) = tld::by_name(db, &tld_name)? else { return Ok(None) };
+
+    let mut started = old.clone();
+    started.end_mail_wait(&tld.policy, at);
+    Ok(Some(WaitingCase { tld: tld_name, since, old, started }))
+}
+
+/// Whether a notice's case waits for a later mail than the one from the time `written`.
+pub(crate) fn is_replaced(
+    db: &impl Read,
+    notice: &MailNotice,
+    written: Timestamp,
+) -> Result<bool, StorageError> {
+    Ok(waiting_case(db, notice, written)?.is_some_and(|case| written < case.since))
+}
+
+/// The deadline that a notice starts if it is sent at `at`. `None`: its case doesn't wait.
+pub(crate) fn deadline_if_sent(
+    db: &impl Read,
+    notice: &MailNotice,
+    at: Timestamp,
+) -> Result<Option<Timestamp>, StorageError> {
+    let Some(case) = waiting_case(db, notice, at)? else { return Ok(None) };
+    Ok(Some(case.started.deferred(db, &case.tld)?.deadline()))
+}
+
+/// The server has taken a notice from the time `written`, or refused its address.
+pub(crate) fn start_deadline(
+    ctx: &mut RuleContext<'_>,
+    notice: &MailNotice,
+    written: Timestamp,
+) -> Result<(), StorageError> {
+    if is_replaced(ctx, notice, written)? {
+        return Ok(());
+    }
+    let Some(case) = waiting_case(ctx, notice, ctx.at)? else { return Ok(()) };
+    let contact = contact::load_linked(ctx, notice.contact)?;
+    let key = CaseKey::new(notice.contact, &contact, &case.tld);
+    write(ctx, &key, Some(&case.old), Some(&case.started))?;
+
+    if case.old.deadline().plus_ms(NOTABLE_DELAY_MS) <= case.started.deadline() {
+        let names = affected(ctx, key.contact, &key.tld, Some(&case.started))?;
+        notify(ctx, &key, &contact, Some(&case.started), &names, RegistrantEvent::Reminder)?;
+    }
+    Ok(())
+}
+
+/// The only task of a case that waits: it writes again, and tells the registrars the new dates.
+pub(super) fn write_again(
+    ctx: &mut RuleContext<'_>,
+    key: &CaseKey,
+    contact: &Contact,
+    old: &VerificationCase,
+    policy: &Policy,
+) -> Result<TaskName, RuleError> {
+    let names = current_affected(ctx, key, Some(old))?;
+    if names.count == 0 {
+        end(ctx, key, contact, old, CaseTransition::Empty)?;
+        return Ok(TaskName::VerifyEnd);
+    }
+
+    let mut new = old.clone();
+    new.end_mail_wait(policy, ctx.at);
+    new.await_mail(ctx, contact)?;
+    write(ctx, key, Some(old), Some(&new))?;
+
+    let kind =
+        if new.is_suspended() { MailNoticeKind::Suspended } else { MailNoticeKind::VerificationRequest };
+    notify(ctx, key, contact, Some(&new), &names, RegistrantEvent::Reminder)?;
+    email_registrant(ctx, key, contact, &new, &names, kind)?;
+    Ok(TaskName::VerifyReminder)
+}
