@@ -367,7 +367,7 @@ impl Harness {
             name: REPOSITORY.into(),
             roid_suffix: "TEST".into(),
             documentation_addresses: true,
-            still_clock: false,
+            still_clock: true,
             is_dev: false,
         };
         if is_sandbox {

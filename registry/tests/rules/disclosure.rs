@@ -175,7 +175,11 @@ pub fn assert_consistent(view: &View) {
 
 /// A registry with a registrant, an account, two users for disclosures, and a domain that needs both of them.
 fn with_disclosure_staff() -> Fixture {
-    let fixture = Fixture::new().with_contacts();
+    add_disclosure_staff(Fixture::with_still_clock())
+}
+
+fn add_disclosure_staff(fixture: Fixture) -> Fixture {
+    let fixture = fixture.with_contacts();
     let row = |who, ground: &str, fields: Claims, users| LegalBasis {
         who,
         ground: ground.into(),
@@ -442,12 +446,18 @@ fn a_user_decides_each_letter_and_only_the_registrant_gets_mail() {
     assert_eq!(recipients(), []);
 }
 
-#[test]
-fn a_registrant_can_object_to_a_letter_that_an_account_would_get_at_once() {
-    let fixture = with_disclosure_staff();
+/// The registrant of `shop.test` can object to a request on the ground `dispute`.
+pub fn with_objections() -> Fixture {
+    let fixture = add_disclosure_staff(Fixture::new());
     let mut policy = fixture.stored_tld("test").policy;
     policy.disclosure[1].tell = NotifyWhen::Before;
     fixture.operate(set_policy(&fixture, "test", policy));
+    fixture
+}
+
+#[test]
+fn a_registrant_can_object_to_a_letter_that_an_account_would_get_at_once() {
+    let fixture = with_objections();
     fixture.done(&staff_user("maria"), letter("shop.test", "dispute", fixture.now()));
     assert!(newest(&fixture, "shop.test").1.objection_period.is_some());
 }

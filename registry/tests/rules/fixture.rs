@@ -97,13 +97,35 @@ impl Fixture {
         fixture
     }
 
-    /// The same at an earlier feature level: a cluster whose operator has not run `cluster upgrade` yet.
+    /// The same as a test registry, whose clock stands still. It has no outages, and its deadlines wait for no mail.
+    pub fn with_still_clock() -> Fixture {
+        let fixture = Fixture::empty();
+        for (by, command) in bootstrap_commands() {
+            fixture.done(&by, with_still_clock(command));
+        }
+        fixture
+    }
+
+    /// A production registry that was founded at a feature level, as a node does it: the level comes first.
+    pub fn founded_at(level: u8) -> Fixture {
+        let fixture = Fixture::empty();
+        fixture.operate(raise_level(level));
+        for (by, command) in bootstrap_commands() {
+            if !matches!(command, Command::LevelRaise(_)) {
+                fixture.done(&by, command);
+            }
+        }
+        fixture
+    }
+
+    /// A test registry at an earlier feature level: a cluster whose operator has not run `cluster upgrade` yet. In another
+    /// one, each jump of the time would be an outage after the raise.
     pub fn at_level(level: u8) -> Fixture {
         let fixture = Fixture::empty();
         for (by, command) in
             bootstrap_commands().into_iter().filter(|(_, command)| !matches!(command, Command::LevelRaise(_)))
         {
-            fixture.done(&by, command);
+            fixture.done(&by, with_still_clock(command));
         }
         if level > feature_level::FIRST {
             fixture.operate(raise_level(level));
@@ -303,6 +325,14 @@ pub fn bootstrap_commands() -> Vec<(Actor, Command)> {
     ];
     commands.extend(["alpha", "beta", "gamma"].map(|handle| create_registrar(registrar(handle))));
     commands.into_iter().map(|command| (operator(), command)).collect()
+}
+
+/// Makes the repository that a command creates a test registry.
+pub fn with_still_clock(mut command: Command) -> Command {
+    if let Command::RepositoryCreate(create) = &mut command {
+        create.still_clock = true;
+    }
+    command
 }
 
 pub fn create_repository(name: &str, roid_suffix: &str) -> Command {

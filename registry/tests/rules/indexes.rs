@@ -184,7 +184,7 @@ fn rules_stop_at_their_limits_until_the_indexes_are_complete() {
 
 #[test]
 fn deleting_a_registrar_and_listing_its_objects_reads_no_others() {
-    let fixture = Fixture::new().with_contacts();
+    let fixture = Fixture::with_still_clock().with_contacts();
     add_hoster(&fixture, 1);
     let view = fixture.view();
     let examined = paged_lists::contact_matches(&view, Some(BETA_ID), "", "");
@@ -237,7 +237,7 @@ fn assert_same_as_scans(fixture: &Fixture) {
 
 #[test]
 fn counts_of_links_follow_transfers_and_are_rebuilt_by_a_repair() {
-    let fixture = Fixture::new().with_contacts();
+    let fixture = Fixture::with_still_clock().with_contacts();
     require_email(&fixture);
     add_hoster(&fixture, 1000);
     assert_eq!(fixture.view().range(&COUNTED_OBJECT, ..).count(), 2, "beta's contacts");
@@ -287,7 +287,7 @@ fn the_build_counts_the_links_of_a_registrant_with_many_names() {
 
 #[test]
 fn an_account_has_sums_by_month() {
-    let fixture = Fixture::new();
+    let fixture = Fixture::with_still_clock();
     fixture.operate(sell(&fixture, PRICES));
     open(&fixture, "alpha", "EUR");
     fixture.done(&ALPHA, create(domain("a.example")));

@@ -51,8 +51,9 @@ pub fn named(person: &str) -> ContactData {
 }
 
 #[test]
-fn nothing_is_deleted_or_kept_until_the_operator_says_so() {
+fn nothing_is_deleted_or_kept_with_periods_of_zero() {
     let fixture = Fixture::new().with_contacts();
+    fixture.operate(settings(0, 0));
     fixture.done(&ALPHA, update_contact(&fixture, "reg-1", &named("Bo")));
     sweep_after(&fixture, 0);
     sweep_after(&fixture, 5000);
@@ -132,6 +133,7 @@ fn registrants(fixture: &Fixture, day: i64) -> Vec<String> {
 #[test]
 fn says_who_held_a_name_on_a_day_and_never_guesses() {
     let fixture = Fixture::new().with_contacts();
+    fixture.operate(settings(0, 0));
     let at_noon = |day: i64| fixture.set(START.plus_ms(day * DAY + DAY / 2));
     at_noon(1);
     fixture.done(&ALPHA, create(thick("a.test")));

@@ -32,7 +32,7 @@ const NAME: Claims = Claims::only(Claim::Name);
 
 /// A registry whose TLD `test` requires a claim of all registrants, and lets them object to a disclosure. It trusts alpha.
 fn requiring(claim: Claim) -> Fixture {
-    let fixture = Fixture::new();
+    let fixture = Fixture::with_still_clock();
     let level =
         VerificationLevel { level: "all".into(), from: 0, want: [claim].into(), names: PendingState::In };
     let policy = crate::disclosure::served(new_tld("test", DataModel::Maximum, &[], "TEST")).policy;

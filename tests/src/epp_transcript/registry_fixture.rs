@@ -254,7 +254,7 @@ fn bootstrap_commands() -> &'static [Command] {
                 name: "main".to_owned(),
                 roid_suffix: "NAMINGO".to_owned(),
                 documentation_addresses: true,
-                still_clock: false,
+                still_clock: true,
                 is_dev: false,
             }),
             zone("test", "TEST", Policy { data: DataModel::Maximum, contacts, ..Policy::default() }),

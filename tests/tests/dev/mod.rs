@@ -4,4 +4,5 @@ mod command_hints;
 mod frozen_clock;
 mod history;
 mod pipe;
+mod stopped;
 mod world;

@@ -16,7 +16,7 @@ use registry::{
         outbox::{DeliveryResult, MailDone},
     },
     tld::{DataModel, PendingState, Policy, VerificationLevel, VerifyOn},
-    verification::Claim,
+    verification::{self, Claim},
 };
 use std::{
     fs,
@@ -34,6 +34,7 @@ use tests::{
     fault_proxy::{FaultProxy, ProxyMode},
     mail_server::{LINK_BASE, MailServer, header},
     test_cluster::{PortRange, TestCluster},
+    wait_until,
 };
 
 const TIMEOUT: Duration = Duration::from_secs(90);
@@ -232,6 +233,26 @@ fn a_mail_is_not_sent_again_after_its_run_was_interrupted() {
     let (_runtime, frame) = run_queue(InterruptsOnce(fixture.backend.clone(), Arc::default()), &exim);
     mail_to(&exim, "second@example.com", || ());
     assert_eq!((exim.mails().len(), frame.status()[0].total_failures), (2, 1));
+}
+
+#[test]
+fn a_late_request_for_verification_is_sent_once_and_states_the_deadline_that_it_starts() {
+    let ports = PortRange::take();
+    let Some(exim) = MailServer::start(&ports) else { return };
+    let fixture = verifying_registry();
+    register(&fixture, "late");
+    // The server is down from 1 January to 2 March.
+    fixture.advance(60 * fixture::DAY);
+    while fixture.tick(500).1 {}
+
+    let _queue = run_queue(fixture.backend.clone(), &exim);
+    let case = || verification::list(&fixture.view(), None, None, 1).unwrap().remove(0).case;
+    wait_until!(case().unsent_since.is_none(), "{:?}", case());
+    assert_eq!(case().deadline().date(), "2026-03-27");
+
+    let mail = mail_to(&exim, "late@example.com", || ());
+    assert!(mail.contains("27 maart 2026"), "{mail}");
+    assert_eq!(outbox::queue(&fixture.view(), fixture.now()).unwrap().today.sent, 1);
 }
 
 #[test]

@@ -452,7 +452,9 @@ async fn a_coming_raise_names_its_day_and_the_settings_that_nobody_keeps() {
     harness.operate(UpgradeNote::Ready.write(0));
     harness.operate(UpgradeNote::Keep("authinfo_reset:secure").write(1));
     let page = harness.get("administrator", "/").await;
-    assert_has(&page, &["It finishes by itself from", "keep them: authinfo_reset:test false → true."]);
+    let changes =
+        "keep them: former_contact_days 0 → 90, authinfo_reset:test false → true, outage_pause_hours:";
+    assert_has(&page, &["It finishes by itself from", changes]);
     assert!(items(&page).contains(&("upgrade".into(), "/help/docs/how-to/upgrade.md".into())));
     assert!(!has_task(&harness.get(&user_with_role(Role::Finance, None), "/").await));
 

@@ -58,7 +58,7 @@ async fn retention_periods_are_checked_and_need_approval() {
     };
     assert_eq!(send("two years").await.status, 422);
     let sent = confirm(&harness, "administrator", &send("730").await).await;
-    assert_eq!(days(), [0; 3]);
+    assert_eq!(days(), [0, 0, 90]);
     approve(&harness, "finance", &sent).await;
     assert_eq!(days(), [365, 90, 730]);
 }

@@ -139,7 +139,8 @@ impl Node {
             roid_suffix: "TEST".into(),
             documentation_addresses: true,
             still_clock: false,
-            is_dev: false,
+            // Its time jumps, which must be no outage.
+            is_dev: true,
         };
         solo.run(
             Command::LevelRaise(LevelRaise { to: feature_level::NEWEST }),

@@ -135,6 +135,7 @@ fn assert_hosts_are_named_as_they_were(fixture: &Fixture) {
 #[test]
 fn past_contact_data_is_only_what_is_kept() {
     let fixture = Fixture::new();
+    fixture.operate(settings(0, 0));
     let next_day = |by: &Actor, command: Command| {
         fixture.advance(DAY);
         fixture.done(by, command);

@@ -1,5 +1,6 @@
 //! Bulk jobs: what they share, and the changes to a portfolio.
 
+mod default_settings;
 mod random_undo;
 mod recreated_objects;
 mod second_undo;

@@ -14,24 +14,9 @@ fn time(fixture: &Fixture) -> Timestamp {
     Timestamp(fixture.view().header().state_time)
 }
 
-/// Like [`Fixture::new`], but with a clock that stands still.
-fn still() -> Fixture {
-    let fixture = Fixture::empty();
-    for (by, command) in bootstrap_commands() {
-        let command = match command {
-            Command::RepositoryCreate(found) => {
-                Command::RepositoryCreate(RepositoryCreate { still_clock: true, ..found })
-            }
-            other => other,
-        };
-        fixture.done(&by, command);
-    }
-    fixture
-}
-
 #[test]
 fn only_the_operator_advances_it() {
-    let fixture = still();
+    let fixture = Fixture::with_still_clock();
     let later = START.plus_years(1).plus_ms(DAY);
     assert_eq!(fixture.refused(&ALPHA, advance(later)), Refusal::NotOperator);
     assert_eq!(time(&fixture), START);
@@ -57,7 +42,7 @@ fn real_clock_cannot_be_advanced_or_stopped() {
 
 #[test]
 fn overdue_tasks_take_effect_at_their_due_time() {
-    let fixture = still();
+    let fixture = Fixture::with_still_clock();
     fixture.done(&ALPHA, create(domain("shop.example")));
     fixture.operate(advance(START.plus_years(1).plus_ms(DAY)));
     while fixture.tick(500).1 {}

@@ -7,6 +7,7 @@ use registry::{
         accepted_findings,
         upgrade::{self, UpgradeNote, unsafe_defaults},
     },
+    repository::RetentionSettings,
     tld::{DataModel, Policy},
 };
 
@@ -28,16 +29,25 @@ fn has_registrar_access(fixture: &Fixture) -> bool {
 #[test]
 fn a_raise_changes_what_it_has_announced_and_nothing_else() {
     let fixture = old_registry();
-    assert_eq!(pending(&fixture), ["registrar_access", "authinfo_reset:shop", "authinfo_reset:test"]);
+    let announced = [
+        "registrar_access",
+        "former_contact_days",
+        "authinfo_reset:shop",
+        "authinfo_reset:test",
+        "outage_pause_hours:example",
+        "outage_pause_hours:shop",
+        "outage_pause_hours:test",
+    ];
+    assert_eq!(pending(&fixture), announced);
     let before = ["shop", "test", "example"].map(|name| fixture.stored_tld(name));
 
     fixture.operate(raise_level(10));
     let settings = approval::settings(&fixture.view()).unwrap();
     assert_eq!(settings, approval::ApprovalSettings { registrar_access: true, ..Default::default() });
-    for (name, old) in ["shop", "test"].into_iter().zip(&before) {
-        assert_eq!(fixture.stored_tld(name).policy, Policy { authinfo_reset: true, ..old.policy.clone() });
+    for (name, old) in ["shop", "test", "example"].into_iter().zip(before) {
+        let expected = Policy { authinfo_reset: name != "example", outage_pause_hours: 12, ..old.policy };
+        assert_eq!(fixture.stored_tld(name).policy, expected);
     }
-    assert_eq!(fixture.stored_tld("example"), before[2]);
     assert_eq!(pending(&fixture), Vec::<String>::new());
 
     let previous = fixture.last_row().fields(&fixture.view()).unwrap();
@@ -86,6 +96,18 @@ fn a_raise_to_level_9_is_replayed_as_it_was() {
     fixture.operate(raise_level(9));
     assert!(!has_registrar_access(&fixture));
     assert!(!fixture.stored_tld("test").policy.authinfo_reset);
+}
+
+#[test]
+fn a_raise_keeps_the_periods_that_staff_have_chosen() {
+    let fixture = old_registry();
+    let policy = Policy { outage_pause_hours: 48, ..fixture.stored_tld("shop").policy };
+    fixture.operate(set_policy(&fixture, "shop", policy));
+    fixture.operate(crate::retention::settings(0, 30));
+
+    fixture.operate(raise_level(10));
+    assert_eq!(fixture.stored_tld("shop").policy.outage_pause_hours, 48);
+    assert_eq!(RetentionSettings::load(&fixture.view()).unwrap().former_contact_days, 30);
 }
 
 #[test]

@@ -333,8 +333,10 @@ pub fn log_of(events: &[Event]) -> Vec<CommittedEntry> {
         .chain(first_objects())
         .chain(users::first())
         .chain(disclosure::first());
+    // No mail is sent here, so only a test registry reaches the deadlines that wait for one. But it has no outages.
+    let has_outages = events.iter().any(|event| matches!(event, Event::CctldKey(0)));
     for (by, verb) in first {
-        let verb = with_all_features(verb);
+        let verb = with_all_features(if has_outages { verb } else { with_still_clock(verb) });
         seq += 1;
         push(Some(StampedRequest {
             at: now,

@@ -16,7 +16,11 @@ use std::collections::BTreeSet;
 
 /// A registry whose TLD `test` requires everybody's email address and telephone number. It trusts alpha.
 pub fn verifying(names: PendingState) -> Fixture {
-    let fixture = Fixture::new().with_contacts();
+    with_verification(Fixture::with_still_clock(), names)
+}
+
+pub fn with_verification(fixture: Fixture, names: PendingState) -> Fixture {
+    let fixture = fixture.with_contacts();
     let want = BTreeSet::from([Claim::Email]);
     let level = VerificationLevel { level: "all".into(), from: 0, want, names };
     let contacts = [contact::ContactRole::Admin, contact::ContactRole::Tech].into();

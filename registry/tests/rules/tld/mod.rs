@@ -4,6 +4,7 @@ mod any_policy;
 mod branding;
 pub mod cctld;
 pub mod deletion_when_unused;
+mod outage;
 mod own_names;
 pub mod pause;
 mod policy_validation;
