@@ -7,6 +7,7 @@ mod retention;
 mod sandbox;
 pub mod skipped_numbers;
 
+pub(crate) use retention::FORMER_CONTACT_DAYS;
 pub use retention::RetentionSettings;
 pub use sandbox::{counterparty, is_counterparty, is_sandbox};
 
@@ -23,7 +24,7 @@ use crate::{
     types::{domain_name::DomainName, roid, time::Timestamp},
 };
 use serde::{Deserialize, Serialize};
-use storage::{Read, Record};
+use storage::{Read, Record, StorageError};
 
 /// Policy of the whole repository.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -38,9 +39,18 @@ pub struct Repository {
     /// Since when nothing is sent to the outside ([`crate::repository::restore_hold`]).
     pub held_since: Option<Timestamp>,
     pub settings: RepositorySettings,
+    /// Whether `namingo-node dev` has made it.
+    #[serde(with = "storage::Since::<10>")]
+    pub is_dev: bool,
 }
 
 impl Record for Repository {}
+
+/// Whether the registry is only for trying things. Its time jumps, and nobody waits for it or for its mail.
+pub(crate) fn is_test_registry(db: &impl Read) -> Result<bool, StorageError> {
+    // A still clock is enough, because `dev` didn't mark its registries before level 10.
+    Ok(db.get(&tables::REPOSITORY, &0)?.is_some_and(|it| it.is_dev || it.still_clock))
+}
 
 /// Settings for all TLDs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -138,19 +148,22 @@ impl Rule for SettingsSet {
             return Err(Refusal::RepositoryInvalid { field: field.into(), reason: reason.into() }.into());
         }
 
-        ctx.replace(
-            &tables::REPOSITORY,
-            &0,
-            &old,
-            &Repository { settings: self.settings.clone(), ..old.clone() },
-        )?;
-        if Feature::SettingsHistory.is_on(ctx)? {
-            // so an approval notices that somebody else has changed the settings
-            ctx.emit(Event::Settings(Box::new(old.settings)));
-        }
-
+        write_settings(ctx, old, self.settings.clone())?;
         Ok(Reply::Ok)
     }
+}
+
+pub(crate) fn write_settings(
+    ctx: &mut RuleContext<'_>,
+    old: Repository,
+    settings: RepositorySettings,
+) -> Result<(), StorageError> {
+    ctx.replace(&tables::REPOSITORY, &0, &old, &Repository { settings, ..old.clone() })?;
+    if Feature::SettingsHistory.is_on(ctx)? {
+        // so an approval notices that somebody else has changed the settings
+        ctx.emit(Event::Settings(Box::new(old.settings)));
+    }
+    Ok(())
 }
 
 /// Creates the repository, before any TLD or registrar.
@@ -160,6 +173,8 @@ pub struct RepositoryCreate {
     pub roid_suffix: String,
     pub documentation_addresses: bool,
     pub still_clock: bool,
+    #[serde(with = "storage::Since::<10>")]
+    pub is_dev: bool,
 }
 
 /// The repository's policy.
@@ -201,13 +216,19 @@ impl Rule for RepositoryCreate {
             return Err(invalid("roid_suffix", "1 to 8 letters, digits and underscores").into());
         }
 
+        let mut settings = RepositorySettings::default();
+        if Feature::SafeDefaults.is_on(ctx)? {
+            settings.retention.former_contact_days = FORMER_CONTACT_DAYS;
+        }
+
         let repository = Repository {
             name: self.name.clone(),
             roid_suffix: self.roid_suffix.clone(),
             documentation_addresses: self.documentation_addresses,
             still_clock: self.still_clock,
             held_since: None,
-            settings: RepositorySettings::default(),
+            settings,
+            is_dev: self.is_dev,
         };
         ctx.insert(&tables::REPOSITORY, &0, &repository)?;
         crate::auth::approval::set_defaults(ctx)?;

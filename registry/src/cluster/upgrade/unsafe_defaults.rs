@@ -11,7 +11,8 @@ use crate::{
         scheduler,
         tables::{APPROVAL_SETTINGS, REPOSITORY},
     },
-    tld::{self, DataModel, Policy},
+    repository::{self, FORMER_CONTACT_DAYS, RepositorySettings},
+    tld::{self, DataModel, OUTAGE_PAUSE_HOURS, Policy},
 };
 use storage::{Read, StorageError};
 
@@ -27,6 +28,18 @@ const ALL: &[UnsafeDefault] = &[
         repair: Repair::Approval(|settings| settings.registrar_access = true),
     },
     UnsafeDefault {
+        key: "former_contact_days",
+        former: "0",
+        safe: "90",
+        risk: "No undo can bring back a contact that was overwritten or deleted.",
+        replaced_with: Feature::SafeDefaults,
+        repair: Repair::Repository(|settings| {
+            if settings.retention.former_contact_days == 0 {
+                settings.retention.former_contact_days = FORMER_CONTACT_DAYS;
+            }
+        }),
+    },
+    UnsafeDefault {
         key: "authinfo_reset",
         former: "false",
         safe: "true",
@@ -35,6 +48,18 @@ const ALL: &[UnsafeDefault] = &[
         repair: Repair::Policy(|policy| {
             if policy.data != DataModel::Minimum {
                 policy.authinfo_reset = true;
+            }
+        }),
+    },
+    UnsafeDefault {
+        key: "outage_pause_hours",
+        former: "0",
+        safe: "12",
+        risk: "Domains can be purged or transferred in an outage, while no registrar can act.",
+        replaced_with: Feature::SafeDefaults,
+        repair: Repair::Policy(|policy| {
+            if policy.outage_pause_hours == 0 {
+                policy.outage_pause_hours = OUTAGE_PAUSE_HOURS;
             }
         }),
     },
@@ -55,6 +80,7 @@ pub struct UnsafeDefault {
 #[derive(Clone, Copy, Debug)]
 enum Repair {
     Approval(fn(&mut ApprovalSettings)),
+    Repository(fn(&mut RepositorySettings)),
     Policy(fn(&mut Policy)),
 }
 
@@ -100,9 +126,7 @@ pub fn in_policy(policy: &Policy) -> impl Iterator<Item = &'static UnsafeDefault
 pub fn pending(db: &impl Read, level: u8) -> Result<Vec<UnsafeSetting>, StorageError> {
     let mut found = Vec::new();
     // A new cluster raises its level before it has any settings.
-    if db.get(&REPOSITORY, &0)?.is_none() {
-        return Ok(found);
-    }
+    let Some(repository) = db.get(&REPOSITORY, &0)? else { return Ok(found) };
 
     let current = feature_level::current(db)?;
     for default in ALL {
@@ -113,6 +137,11 @@ pub fn pending(db: &impl Read, level: u8) -> Result<Vec<UnsafeSetting>, StorageE
             Repair::Approval(repair) => {
                 let settings = approval::settings(db)?;
                 if repaired(&settings, repair) != settings {
+                    found.push(UnsafeSetting { default, tld: None });
+                }
+            }
+            Repair::Repository(repair) => {
+                if repaired(&repository.settings, repair) != repository.settings {
                     found.push(UnsafeSetting { default, tld: None });
                 }
             }
@@ -135,6 +164,11 @@ pub(super) fn replace(ctx: &mut RuleContext<'_>, level: u8) -> Result<(), RuleEr
         }
         match setting.default.repair {
             Repair::Approval(repair) => repair(&mut settings),
+            Repair::Repository(repair) => {
+                let old = repository::load(ctx)?;
+                let new = repaired(&old.settings, repair);
+                repository::write_settings(ctx, old, new)?;
+            }
             Repair::Policy(repair) => policy_repairs.extend(setting.tld.map(|name| (name, repair))),
         }
     }
