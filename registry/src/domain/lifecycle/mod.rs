@@ -191,10 +191,8 @@ pub(crate) fn run_task(
             auto_renew(ctx, name, old, &tld)
         }
         (DomainStage::Active | DomainStage::Expired { .. }, _) => expire(ctx, name, old, &tld),
-        (DomainStage::OnHold { .. }, _) => auto_delete(ctx, name, old, &tld, DeletedBy::Scheduler),
-        (DomainStage::PendingRestore { deleted_by, .. }, _) => {
-            auto_delete(ctx, name, old, &tld, deleted_by.clone())
-        }
+        (DomainStage::OnHold { .. }, _) => auto_delete(ctx, name, old, &tld, &DeletedBy::Scheduler),
+        (DomainStage::PendingRestore { deleted_by, .. }, _) => auto_delete(ctx, name, old, &tld, deleted_by),
         (DomainStage::Redemption { deleted_by, .. }, _) if release_time(ctx, &tld.policy, old) > ctx.at => {
             let until = release_time(ctx, &tld.policy, old);
             let mut new = Domain {
@@ -308,13 +306,13 @@ fn expire(
             write(ctx, name, Some(old), Some(&mut Domain { stage, ..old.clone() }))?;
             return Ok(TaskName::Defer);
         }
-        let task = auto_delete(ctx, name, old, tld, DeletedBy::Scheduler)?;
+        let task = auto_delete(ctx, name, old, tld, &DeletedBy::Scheduler)?;
         return Ok(if task == TaskName::AutoDelete { TaskName::DeleteAtExpiry } else { task });
     }
 
     let until = old.hold_end(&tld.policy, ctx.at);
     if until == ctx.at && !old.is_delete_locked() {
-        return auto_delete(ctx, name, old, tld, DeletedBy::Scheduler);
+        return auto_delete(ctx, name, old, tld, &DeletedBy::Scheduler);
     }
     let mut new = Domain { stage: DomainStage::OnHold { until }, ..old.clone() };
     loss_warning::send(ctx, name, old, &new.stage, &tld.policy)?;
@@ -329,7 +327,7 @@ fn auto_delete(
     name: &DomainName,
     old: &Domain,
     tld: &Tld,
-    deleted_by: DeletedBy,
+    deleted_by: &DeletedBy,
 ) -> Result<TaskName, RuleError> {
     let mut new = old.clone();
     // A hold ends whether or not the registrar has cancelled the domain.
@@ -342,7 +340,7 @@ fn auto_delete(
 
     let mut stage = stage_after_delete(ctx, &tld.policy, &new, deleted_by.clone());
     if tld.policy.redemption_days == 0 {
-        stage = suspended_sponsor::extended_redemption(ctx, tld, old, &deleted_by)?.or(stage);
+        stage = suspended_sponsor::extended_redemption(ctx, tld, old, deleted_by)?.or(stage);
     }
     // before any notification: this may take several steps
     if stage.is_none() && !host::unlink_subordinates(ctx, name)? {

@@ -62,7 +62,7 @@ fn the_end_of_a_change_of_address_does_not_protect_a_thiefs_data() {
         run_until(&fixture, fixture.now().plus_days(3));
 
         let left = run(&fixture, &staff(), undo(&fixture)).1;
-        assert_eq!(data_of(&fixture, "reg-1").postal, contact_data().postal, "{left:?}");
+        assert!(data_of(&fixture, "reg-1").postal == contact_data().postal, "{left:?}");
     }
 }
 
