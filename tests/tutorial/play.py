@@ -2,7 +2,7 @@
 """Plays the production tutorials as printed. `packaging/try --help` describes the steps.
 
 Without --work, the installation of packages and systemd have stand-ins, and only server, grow, lead, restore, rotate, move,
-gtld, icann and years can run. NAMINGO_TUTORIAL_NAMES sets the size of the TLD in move and gtld.
+gtld, icann, years and one_loss can run. NAMINGO_TUTORIAL_NAMES sets the size of the TLD in move and gtld.
 """
 
 import argparse
@@ -30,7 +30,7 @@ PROGRAMS = ["curl", "dig", "dnssec-signzone", "gpg", "ip", "kdig", "knotd", "nam
 ISOLATED = ["unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"]
 STEPS = {
     **dict.fromkeys(["server", "reboot", "grow", "damage", "outage", "lead", "restore", "rotate"], NewTld),
-    "years": Years,
+    **dict.fromkeys(["years", "one_loss"], Years),
     **dict.fromkeys(["move", "nsd"], Takeover),
     **dict.fromkeys(["package", "upgrade", "reinstall"], Package),
     **dict.fromkeys(["gtld", "icann"], Gtld),

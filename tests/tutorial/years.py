@@ -1,7 +1,6 @@
 """Plays the yearly routine of "Run a small TLD" for three years, and loses the server in between.
 
-libfaketime moves the clock of each program that starts. NAMINGO_FULL_SIZE=1 loses the server every year, not only once.
-PROPTEST_RNG_SEED chooses the days and the moments.
+libfaketime moves the clock of each program that starts. PROPTEST_RNG_SEED chooses the days and the moments.
 """
 
 import os
@@ -29,10 +28,15 @@ class Loss(Enum):
 
 class Years(NewTld):
     def years(self) -> None:
+        self.play_years([*Loss])
+
+    def one_loss(self) -> None:
+        self.play_years([None, None, Loss.AFTER])
+
+    def play_years(self, losses: list[Loss | None]) -> None:
         self.chance = random.Random(os.environ.get("PROPTEST_RNG_SEED", "0"))
         # The name of each contact that the archive has, by its domain's label.
         self.archived: dict[str, str] = {}
-        losses: list[Loss | None] = [*Loss] if os.environ.get("NAMINGO_FULL_SIZE") else [None, None, Loss.AFTER]
         self.chance.shuffle(losses)
         try:
             for year, loss in enumerate(losses, 1):

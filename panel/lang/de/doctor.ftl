@@ -36,6 +36,7 @@ doctor-check-authority-key = Schlüssel der Zertifizierungsstelle
 doctor-check-imports = Importe
 doctor-check-values = Gespeicherte Werte
 doctor-check-integrity = Verweise, Indizes und Zähler
+doctor-check-recovery-key = Wiederherstellungsschlüssel
 doctor-check-backup = Sicherungen
 doctor-check-escrow = Escrow
 doctor-check-serials = Veröffentlichung der Zonen

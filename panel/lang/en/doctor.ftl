@@ -36,6 +36,7 @@ doctor-check-authority-key = Key of the certificate authority
 doctor-check-imports = Imports
 doctor-check-values = Stored values
 doctor-check-integrity = Links, indexes and counters
+doctor-check-recovery-key = Recovery key
 doctor-check-backup = Backups
 doctor-check-escrow = Escrow
 doctor-check-serials = Zone publication

@@ -36,6 +36,7 @@ doctor-check-authority-key = Clé de l’autorité de certification
 doctor-check-imports = Importations
 doctor-check-values = Valeurs enregistrées
 doctor-check-integrity = Liens, index et compteurs
+doctor-check-recovery-key = Clé de récupération
 doctor-check-backup = Sauvegardes
 doctor-check-escrow = Séquestre
 doctor-check-serials = Publication des zones

@@ -36,6 +36,7 @@ doctor-check-authority-key = Sleutel van de certificaatautoriteit
 doctor-check-imports = Imports
 doctor-check-values = Opgeslagen waarden
 doctor-check-integrity = Verwijzingen, indexen en tellers
+doctor-check-recovery-key = Herstelsleutel
 doctor-check-backup = Back-ups
 doctor-check-escrow = Escrow
 doctor-check-serials = Publicatie van zones

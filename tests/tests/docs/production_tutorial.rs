@@ -2,6 +2,7 @@
 //! around them are in `tests/tutorial`.
 
 use std::{path::Path, process::Command};
+use test_support::by_size;
 use tests::{
     name_servers::are_installed,
     permit::Permit,
@@ -26,7 +27,7 @@ fn one_server_takes_nine_commands_grows_to_three_and_survives_losses_for_three_y
         test_support::not_installed("libfaketime");
         return;
     }
-    play(&["server", "grow", "restore", "years"]);
+    play(&["server", "grow", "restore", by_size("one_loss", "years")]);
 }
 
 #[test]
