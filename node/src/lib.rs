@@ -21,6 +21,7 @@ mod backups;
 mod certificates;
 mod cli;
 mod command_log_search;
+mod configured_names;
 mod confirmed_time;
 mod consensus;
 mod data_dir;

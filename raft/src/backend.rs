@@ -26,9 +26,9 @@ use openraft::{
 use registry::{
     Actor, Backend, Command, Freshness, Outcome, Refusal, RegistrarId, Reply, Request, StampedRequest,
     SvTrid, Timestamp, Unavailable, WriteClient,
+    cluster::held_writes,
     engine::{feature_level, journal, trace_spans::TraceSpan},
     registrar::LoadCounts,
-    repository::restore_hold,
 };
 use std::{pin::pin, time::Duration};
 use storage::{View, codec};
@@ -166,7 +166,7 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
     }
 
     async fn is_blocked_by_restore_hold(&self, request: &Request) -> Result<bool, Unavailable> {
-        let blocks = |view: &View| restore_hold::blocks(view, &request.by, &request.command);
+        let blocks = |view: &View| held_writes::blocks(view, &request.by, &request.command);
         if !self.inner.has_backups || !blocks(&self.inner.node.store.view())? {
             return Ok(false);
         }

@@ -5,7 +5,6 @@
 
 mod addresses;
 mod certificates;
-pub(crate) mod configured_names;
 mod job;
 mod peers;
 mod public_services;
@@ -13,7 +12,12 @@ mod zones;
 
 pub use job::start;
 
-use crate::{backups::BackupService, dev_mode::CLUSTER_NAME, jobs::Jobs};
+use crate::{
+    backups::BackupService,
+    configured_names::{self, host_of},
+    dev_mode::CLUSTER_NAME,
+    jobs::Jobs,
+};
 use command_log::CommandLog;
 use config::{ClusterFile, paths};
 use futures_util::future::join_all;
@@ -247,11 +251,6 @@ fn may_contact(cluster_name: &str, host: &str) -> bool {
 
 fn is_loopback(host: &str) -> bool {
     host == "localhost" || host.parse::<IpAddr>().is_ok_and(|ip| ip.is_loopback())
-}
-
-/// The host of a URL, without the brackets of an IPv6 address.
-fn host_of(url: &str) -> Option<String> {
-    Some(http_client::Url::parse(url).ok()?.host_str()?.trim_matches(['[', ']']).to_owned())
 }
 
 #[cfg(test)]

@@ -37,9 +37,9 @@ pub use integrity::data_check::DataChecker;
 pub use zone::dns_checks::DnsChecks;
 
 use crate::{
+    configured_names,
     consensus::{RaftNode, may_act_externally},
     dev_mode::{CLUSTER_NAME, DevMode},
-    doctor::configured_names,
     health::Readiness,
     keys::KeyRing,
     metrics::NodeMetrics,

@@ -11,9 +11,9 @@ use registry::{
     ContactId, DomainName, HOUR_MS, RuleError, Timestamp,
     audit::mass_changes::changes_path,
     crypto::seal::{Keys, SealError},
-    engine::event::StaffAlert,
+    engine::{event::StaffAlert, scheduler::mail_deadlines},
     mail::{
-        MailNotice, MailNoticeKind, MailRecipient, deadlines, outbox,
+        MailNotice, MailNoticeKind, MailRecipient, outbox,
         outbox::{Addressee, DueMail, OutboxItem},
         registrant_link::RegistrantLink,
     },
@@ -181,7 +181,7 @@ fn registrant_mail(
     let mut current: Vec<MailNotice> = Vec::new();
     for notice in addressed {
         if is_current(view, notice)? {
-            current.extend(deadlines::dated(view, notice, written)?);
+            current.extend(mail_deadlines::dated(view, notice, written)?);
         }
     }
     let mut notices = Vec::from_iter(&current);

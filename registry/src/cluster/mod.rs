@@ -3,6 +3,7 @@
 
 pub mod accepted_findings;
 pub mod drill_results;
+pub mod held_writes;
 pub mod lost_changes;
 pub mod node;
 pub mod quorum;

@@ -20,7 +20,7 @@ use crate::{
         scheduler::{self, OverdueResult, TaskTarget},
     },
     mail::change_notices,
-    registrar, tld,
+    registrar,
 };
 use std::{
     cell::Cell,
@@ -109,7 +109,7 @@ fn apply(tx: &mut Tx, index: u64, entry: &StampedRequest) -> Result<Outcome, Sto
     tx.keep();
 
     let mut writer = JournalWriter::new(index, at, request);
-    tld::pause_after_outage(tx, &mut writer, previous_time)?;
+    scheduler::outage::pause_after_outage(tx, &mut writer, previous_time)?;
 
     // A request can enter the log twice. The repeat gets the first outcome, and is not executed again.
     if let Some(outcome) = first_outcome {
@@ -250,7 +250,7 @@ pub(crate) fn begin_dry_run(view: &View, at: Timestamp) -> Result<(Tx, JournalWr
 
     let next_index = tx.header().index + 1;
     let mut writer = JournalWriter::dry(next_index, Timestamp(tx.header().state_time));
-    tld::pause_after_outage(&mut tx, &mut writer, previous_time)?;
+    scheduler::outage::pause_after_outage(&mut tx, &mut writer, previous_time)?;
     Ok((tx, writer))
 }
 

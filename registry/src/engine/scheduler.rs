@@ -5,6 +5,8 @@
 //! rows: by instant, then transfer deadlines first, then by name. So the result is the same either way, and no two
 //! tasks wait for each other.
 
+pub mod mail_deadlines;
+pub(crate) mod outage;
 mod task_name;
 
 pub use task_name::TaskName;

@@ -4,7 +4,7 @@
 //! One address gets a limited number of mails in a day, whoever named it. Further notices wait and come as one mail.
 
 pub(crate) mod change_notices;
-pub mod deadlines;
+pub(crate) mod deadlines;
 pub mod outbox;
 mod recipient_quota;
 pub mod registrant_link;

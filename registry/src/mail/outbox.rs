@@ -190,7 +190,7 @@ impl Rule for MailDone {
             super::registrant_message::forget(ctx, self.mail)?;
         }
         if matches!(self.result, DeliveryResult::Sent | DeliveryResult::NoMailbox) {
-            super::deadlines::start(ctx, self.mail)?;
+            crate::engine::scheduler::mail_deadlines::start(ctx, self.mail)?;
         }
 
         (cursor.counts, cursor.day) = (cursor.counts_of(ctx.at), day_of(ctx.at));

@@ -4,10 +4,6 @@
 //! A flag in the repository's record says so. Code with effects outside the registry checks [`since`] first.
 
 use crate::{
-    Actor, Command, CommandKind,
-    auth::approval,
-    cluster::lost_changes::{Loss, LostKind},
-    domain::TransferOp,
     engine::{
         outcome::Reply,
         refusal::RuleError,
@@ -29,33 +25,6 @@ pub struct RestoreHold {
 /// Since when outgoing effects are held back; `None`: they are not.
 pub fn since(db: &impl Read) -> Result<Option<Timestamp>, StorageError> {
     Ok(db.get(&REPOSITORY, &0)?.and_then(|repository| repository.held_since))
-}
-
-/// Whether a command must wait for the end of the hold, because the log isn't archived until then. That goes for
-/// registrars' changes of objects, and for everybody's changes of money. Staff can still repair objects, and anybody can
-/// sign in and secure an account.
-pub fn blocks(db: &impl Read, by: &Actor, command: &Command) -> Result<bool, StorageError> {
-    if *by == Actor::System || since(db)?.is_none() {
-        return Ok(false);
-    }
-
-    let command = approval::effective_command(db, command)?;
-    Ok(match command.kind().loss() {
-        Loss::Listed(LostKind::Money) => true,
-        Loss::Objects => !by.is_operator() && !prevents_loss(&command),
-        Loss::Routine | Loss::Compared | Loss::Listed(_) => false,
-    })
-}
-
-/// Deadlines run during the hold, so a registrar must be able to keep a domain, and to stop a job that changes many.
-fn prevents_loss(command: &Command) -> bool {
-    match command {
-        Command::DomainTransfer(transfer) => matches!(transfer.op, TransferOp::Reject | TransferOp::Cancel),
-        other => matches!(
-            other.kind(),
-            CommandKind::DomainRenew | CommandKind::DomainRestore | CommandKind::BulkCancel
-        ),
-    }
 }
 
 impl Rule for RestoreHold {

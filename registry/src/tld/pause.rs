@@ -5,26 +5,21 @@
 
 use super::{Tld, all, by_name, write};
 use crate::{
-    Actor, CommandField, DomainName, Feature, HOUR_MS, Outcome, Refusal, Reply, RuleError, TaskName,
-    Timestamp, disclosure,
+    CommandField, DomainName, Feature, Refusal, Reply, RuleError, Timestamp,
     engine::{
-        apply::{Attempt, attempt},
         event::Event,
-        journal::{JournalWriter, TaskRun},
         rule::{Rule, RuleContext},
         scheduler,
     },
     poll::message::PollMessage,
-    registrar, repository,
+    registrar,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
-use storage::{Read, StorageError, Tx};
+use storage::{Read, StorageError};
 
 /// How far ahead a pause can end.
 pub const PAUSE_DAYS_MAX: u16 = 30;
-/// How long a TLD is paused after an outage.
-const OUTAGE_PAUSE_DAYS: u16 = 7;
 /// The shortest outage that pauses a new TLD.
 pub(crate) const OUTAGE_PAUSE_HOURS: u32 = 12;
 
@@ -117,13 +112,13 @@ impl Rule for TldPause {
         scheduler::ensure_none_overdue(ctx)?;
         for (name, old) in tlds {
             let from = old.pause.filter(|pause| ctx.at < pause.until).map_or(ctx.at, |pause| pause.from);
-            begin(ctx, &name, &old, Pause { from, until: self.until }, false)?;
+            begin_pause(ctx, &name, &old, Pause { from, until: self.until }, false)?;
         }
         Ok(Reply::Ok)
     }
 }
 
-fn begin(
+pub(crate) fn begin_pause(
     ctx: &mut RuleContext<'_>,
     name: &DomainName,
     old: &Tld,
@@ -134,53 +129,5 @@ fn begin(
     let to = registrar::all(ctx)?.into_iter().map(|(id, _)| id).collect();
     let message = PollMessage::TldPaused { tld: name.to_string(), until: pause.until, is_outage };
     ctx.emit(Event::Broadcast { to, message });
-    Ok(())
-}
-
-/// Pauses the TLDs that ask for it, if the state's time has just jumped from `last`. Heartbeats advance it every second,
-/// so a gap is an outage. Call this before any task runs.
-pub(crate) fn pause_after_outage(
-    tx: &mut Tx,
-    writer: &mut JournalWriter,
-    last: Timestamp,
-) -> Result<(), StorageError> {
-    let now = writer.at();
-    let hours = now.0.saturating_sub(last.0) / HOUR_MS;
-    if hours < 1 {
-        return Ok(());
-    }
-    if repository::is_test_registry(&*tx)? && Feature::WiderPauses.is_on(&*tx)? {
-        return Ok(());
-    }
-
-    for (name, old) in all(&*tx)? {
-        let threshold = i64::from(old.policy.outage_pause_hours);
-        let until = now.plus_days(OUTAGE_PAUSE_DAYS);
-        if !(1..=hours).contains(&threshold) || old.defer(now) >= until {
-            continue;
-        }
-
-        // An earlier pause goes on if it was running, or if tasks from its time are still waiting.
-        let from = match old.pause {
-            Some(pause) if last < pause.until || scheduler::is_due(&*tx, pause.until)? => pause.from,
-            _ => last.plus_ms(1),
-        };
-        let rule = |ctx: &mut RuleContext<'_>| {
-            begin(ctx, &name, &old, Pause { from, until }, true)?;
-            Ok(disclosure::extend_objection_periods(ctx, &name, last)?)
-        };
-        match attempt(tx, &Actor::System, now, writer, None, rule)? {
-            Attempt::Done((), events) => {
-                let outcome = Outcome::Done(Reply::Ok);
-                let object = name.to_string();
-                let command = TaskName::OutagePause.as_str();
-                writer.write_task(tx, TaskRun { command, object, at: now, outcome, events })?;
-            }
-            Attempt::Defect(cause) => {
-                writer.report_defect(tx, TaskName::OutagePause.as_str(), name.as_str(), cause);
-            }
-            Attempt::Refused(_) | Attempt::Superseded | Attempt::Overdue(_) => {}
-        }
-    }
     Ok(())
 }

@@ -135,7 +135,7 @@ impl PreviewDraft {
         self.index += 1;
         let mut writer = JournalWriter::dry(self.index, Timestamp(self.tx.header().state_time));
         if let Some(last) = self.view_time.take() {
-            tld::pause_after_outage(&mut self.tx, &mut writer, last)?;
+            crate::engine::scheduler::outage::pause_after_outage(&mut self.tx, &mut writer, last)?;
         }
         let parties = self.parties(by, command)?;
         let overrides = auth::overrides::of_command(&self.tx, by, command, writer.at());

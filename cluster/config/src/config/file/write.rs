@@ -4,6 +4,7 @@ use super::{
     ClusterFile, NodeSection, access_section, backup_section, https_keys, limits_section, mail_section,
     service_section,
 };
+use crate::RepositoryConfig;
 use std::fmt::{self, Display, Formatter, Write};
 
 impl Display for ClusterFile {
@@ -59,30 +60,7 @@ impl Display for ClusterFile {
             key(f, "panel_url", &quoted(url), "the control panel, as the public reaches it")?;
         }
 
-        f.write_str("\n[repository]\n")?;
-        let repository = &self.repository;
-        key(f, "name", &quoted(&repository.name), "the directory of the data inside node-N/")?;
-        key(f, "roid_suffix", &quoted(&repository.roid_suffix), "of the ROIDs of hosts and contacts")?;
-        key(
-            f,
-            "documentation_addresses",
-            &repository.documentation_addresses.to_string(),
-            "true allows host addresses such as 192.0.2.1, for tests",
-        )?;
-        if repository.sandbox {
-            key(f, "sandbox", "true", "a test system for registrars; this never changes")?;
-        }
-        if let Some(rate) = repository.max_writes_per_second {
-            key(
-                f,
-                "max_writes_per_second",
-                &rate.to_string(),
-                "of each registrar; later, use `registrar write-budget`",
-            )?;
-        }
-        if let Some(seconds) = repository.max_wait_seconds {
-            key(f, "max_wait_seconds", &seconds.to_string(), "how long an EPP write waits for that budget")?;
-        }
+        write_repository(f, &self.repository)?;
         if let Some(text) = &self.terms.text {
             key(f, "terms", &quoted(text), "part of every answer of WHOIS and RDAP")?;
         }
@@ -121,6 +99,33 @@ impl Display for SectionText<'_> {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         section(f, self.0, self.1)
     }
+}
+
+fn write_repository(f: &mut Formatter<'_>, repository: &RepositoryConfig) -> fmt::Result {
+    f.write_str("\n[repository]\n")?;
+    key(f, "name", &quoted(&repository.name), "the directory of the data inside node-N/")?;
+    key(f, "roid_suffix", &quoted(&repository.roid_suffix), "of the ROIDs of hosts and contacts")?;
+    key(
+        f,
+        "documentation_addresses",
+        &repository.documentation_addresses.to_string(),
+        "true allows host addresses such as 192.0.2.1, for tests",
+    )?;
+    if repository.sandbox {
+        key(f, "sandbox", "true", "a test system for registrars; this never changes")?;
+    }
+    if let Some(rate) = repository.max_writes_per_second {
+        key(
+            f,
+            "max_writes_per_second",
+            &rate.to_string(),
+            "of each registrar; later, use `registrar write-budget`",
+        )?;
+    }
+    if let Some(seconds) = repository.max_wait_seconds {
+        key(f, "max_wait_seconds", &seconds.to_string(), "how long an EPP write waits for that budget")?;
+    }
+    Ok(())
 }
 
 fn section(f: &mut Formatter<'_>, id: u64, node: &NodeSection) -> fmt::Result {

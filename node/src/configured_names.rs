@@ -1,6 +1,5 @@
 //! The host names in `cluster.toml`. Whoever registers the domain of one can pose as the registry.
 
-use super::host_of;
 use config::{CertificateSource, ClusterFile};
 use registry::DomainName;
 use std::collections::BTreeSet;
@@ -32,4 +31,9 @@ pub(crate) fn of(file: &ClusterFile) -> BTreeSet<DomainName> {
 
     hosts.extend(urls.into_iter().filter_map(host_of));
     hosts.iter().filter_map(|host| DomainName::parse(host).ok()).collect()
+}
+
+/// The host of a URL, without the brackets of an IPv6 address.
+pub(crate) fn host_of(url: &str) -> Option<String> {
+    Some(http_client::Url::parse(url).ok()?.host_str()?.trim_matches(['[', ']']).to_owned())
 }
