@@ -184,10 +184,10 @@ pub(crate) fn invoice_payment(
     let treatment = tax(&seller, &buyer);
     let is_reverse_charge =
         treatment == Some(TaxTreatment::ReverseCharge) && Feature::ReverseChargeAdvances.is_on(ctx)?;
-    // Tax must be stated in the tax currency (article 230), and a payment has no exchange rate.
-    let can_state_tax = seller.currency.is_none_or(|tax_currency| tax_currency == paid.currency);
-    let is_taxed = treatment == Some(TaxTreatment::Standard) && can_state_tax;
-    if !is_taxed && !is_reverse_charge {
+    // The return and the EU sales list are in the tax currency, and a payment has no exchange rate.
+    let is_convertible = seller.currency.is_none_or(|tax_currency| tax_currency == paid.currency);
+    let is_taxed = treatment == Some(TaxTreatment::Standard) || is_reverse_charge;
+    if !is_taxed || !is_convertible {
         return Ok(());
     }
 

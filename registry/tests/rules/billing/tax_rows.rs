@@ -226,20 +226,6 @@ fn a_reversal_credits_its_own_advance_with_reverse_charge() {
 }
 
 #[test]
-fn an_advance_with_reverse_charge_needs_no_exchange_rate() {
-    let fixture = on_credit(Fixture::new(), Seller { vat_at: VatAt::Payment, ..declaring_in_euros() });
-    move_to_germany(&fixture, "beta");
-    fixture.operate(set_account("beta", dollar(), None));
-    fixture.operate(record_payment("beta", Money { units: 10_000, currency: dollar() }, "bank 1"));
-    charge_dollars(&fixture, "alpha", 100);
-    fixture.advance(32 * DAY);
-    close(&fixture, "2026-01", &ExchangeRates::from([(dollar(), 900_000)]));
-
-    let sales = reconciled(&fixture, "2026-01").intra_eu_sales;
-    assert_eq!(Vec::from_iter(sales.iter().map(|sale| sale.net_in_tax_currency)), [Some(euro("90.00"))]);
-}
-
-#[test]
 fn a_payment_is_taxed_as_on_its_day_whatever_changes_until_it_is_posted() {
     let taxing_payments = || Seller { vat_at: VatAt::Payment, ..seller() };
     let tax_of_late_payment = |level: u8, first: Seller, change: &dyn Fn(&Fixture)| {
