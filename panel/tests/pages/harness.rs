@@ -170,6 +170,7 @@ struct Options<'a> {
     is_sandbox: bool,
     is_empty: bool,
     is_upgrading: bool,
+    taxes_payments: bool,
 }
 
 impl Harness {
@@ -213,6 +214,11 @@ impl Harness {
     /// At the level of the last release.
     pub fn upgrading() -> Harness {
         Harness::build(PanelMemory::default(), Options { is_upgrading: true, ..Options::default() })
+    }
+
+    /// Tax has been due with each payment since last month.
+    pub fn taxing_payments() -> Harness {
+        Harness::build(PanelMemory::default(), Options { taxes_payments: true, ..Options::default() })
     }
 
     pub fn sandbox() -> Harness {
@@ -280,7 +286,7 @@ impl Harness {
             harness.operate(add_user("administrator", Role::Administrator, None));
             harness.log_in("administrator", 10);
         } else {
-            harness.bootstrap(options.old_domains);
+            harness.bootstrap(options);
         }
         harness
     }
@@ -380,7 +386,7 @@ impl Harness {
         }
     }
 
-    fn bootstrap(&self, old_domains: &[&str]) {
+    fn bootstrap(&self, options: Options<'_>) {
         let level = VerificationLevel {
             level: "low".into(),
             from: 0,
@@ -394,13 +400,18 @@ impl Harness {
             self.create_tld(name, Policy { data, verify, ..Policy::default() });
         }
         self.set_seller();
+        if options.taxes_payments {
+            let seller = registry::view::seller(&self.view()).unwrap().unwrap();
+            let seller = Seller { vat_at: VatAt::Payment, ..seller };
+            self.operate(Command::SellerSet(Box::new(SellerSet { seller })));
+        }
         for handle in ["alpha", "beta"] {
             self.add_registrar(handle);
             let money = Money { units: -123_450, currency: Currency::parse("EUR").unwrap() };
             let entry = ManualEntry { registrar: handle.into(), money, corrects: None, invoice: None };
             self.run_ok(&Actor::operator("test").with_reason("agreed"), Command::ManualEntry(entry));
         }
-        for name in old_domains {
+        for name in options.old_domains {
             self.operate(Harness::create_domain(name, "alpha"));
         }
         self.advance(MONTH_MS);

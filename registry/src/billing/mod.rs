@@ -31,6 +31,7 @@ pub use crate::billing::{
             BlockedInvoice, ExchangeRates, MonthClose, blocked_invoices, draft_invoices, months_to_invoice,
             next_to_close, overdue_invoices, prepare_month_end,
         },
+        parties_of_payment::FormerSeller,
         seller_settings::{Seller, SellerSet, VatAt},
         tax_rows::{DocumentKind, TaxRow, tax_rows},
     },

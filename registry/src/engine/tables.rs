@@ -276,7 +276,7 @@ pub const PROMOTION_ENDED: Table<(TldId, String), Promotion> = Table::new(64, "p
 /// (registrar, currency, year, number) → what no monthly invoice has deducted of an advance invoice yet.
 pub const ADVANCE: Table<AdvanceKey, AdvancePayment> = Table::new(65, "advance");
 /// Day since 1970 → the seller as it was before its first change on that day.
-pub const FORMER_SELLER: Table<i64, billing::Seller> = Table::new(66, "former_seller");
+pub const FORMER_SELLER: Table<i64, billing::FormerSeller> = Table::new(66, "former_seller");
 /// (year, number, month) → the net sum of that month's manual entries that credit the invoice.
 pub const INVOICE_CREDITED: Table<(u32, u64, Month), u64> = Table::new(67, "invoice_credited");
 /// Invoice → the sum of the payments that named it.

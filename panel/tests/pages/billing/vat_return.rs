@@ -4,7 +4,7 @@ use super::payments::advance_days;
 use crate::harness::{Harness, assert_has, assert_lacks, confirm, hidden_field};
 use registry::{
     Actor, Command,
-    billing::{AccountSet, Currency, ManualEntry, Money, Seller, SellerSet, VatAt},
+    billing::{AccountSet, Currency, ManualEntry, Money, Seller, SellerSet},
     view,
 };
 
@@ -25,8 +25,7 @@ fn open_dollars(harness: &Harness) {
 
 #[tokio::test]
 async fn staff_export_a_quarter_with_a_payment_on_its_day() {
-    let harness = Harness::new();
-    change_seller(&harness, |old| Seller { vat_at: VatAt::Payment, ..old });
+    let harness = Harness::taxing_payments();
     let fields = [
         ("amount", "1614.75"),
         ("currency", "EUR"),
@@ -91,7 +90,7 @@ async fn a_draft_shows_its_exchange_rate_and_is_issued_only_with_it() {
     let mut form = vec![("month", "2026-02"), ("rates", "USD=9217"), ("reviewed", &*reviewed)];
     assert_has(&harness.post("finance", "/close-month", &form).await, &["Correct the unusual rate"]);
     form.push(("confirm_rates", "yes"));
-    assert_has(&harness.post("finance", "/close-month", &form).await, &["2026-000002"]);
+    assert_has(&harness.post("finance", "/close-month", &form).await, &["1 document was issued"]);
 }
 
 #[tokio::test]
@@ -167,8 +166,7 @@ async fn closing_and_opening_an_account_warn_of_the_other_currency() {
 
 #[tokio::test]
 async fn exports_have_negative_credit_notes_and_the_booking_day() {
-    let harness = Harness::new();
-    change_seller(&harness, |old| Seller { vat_at: VatAt::Payment, ..old });
+    let harness = Harness::taxing_payments();
     // The first payment also pays an invoice of 1,493.75 EUR.
     for (amount, reference) in [("1614.75 EUR", "B1"), ("-121.00 EUR", "B2")] {
         harness.operate(Command::RecordPayment(registry::billing::RecordPayment {

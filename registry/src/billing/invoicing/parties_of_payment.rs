@@ -14,22 +14,43 @@ use crate::{
     registrar::{self, Registrar},
     types::time::day_of,
 };
-use storage::{Read, StorageError};
+use serde::{Deserialize, Serialize};
+use storage::{Read, Record, StorageError};
+
+/// The seller at the beginning of a day on which it was set. `None`: there was none, so what staff correct on the first
+/// day also counts for earlier payments.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FormerSeller(Option<Seller>);
+
+impl Record for FormerSeller {}
 
 /// Keeps a seller that is being replaced, unless the day has seen a change already.
-pub(super) fn keep_former_seller(ctx: &mut RuleContext<'_>, old: &Seller) -> Result<(), StorageError> {
+pub(super) fn keep_former_seller(
+    ctx: &mut RuleContext<'_>,
+    old: Option<&Seller>,
+) -> Result<(), StorageError> {
     let today = day_of(ctx.at);
     if !Feature::PaymentsTaxedByTheirDay.is_on(ctx)? || ctx.has(&FORMER_SELLER, &today)? {
         return Ok(());
     }
-    ctx.insert(&FORMER_SELLER, &today, old)
+    ctx.insert(&FORMER_SELLER, &today, &FormerSeller(old.cloned()))
+}
+
+/// The earliest seller from the end of a day on, unless that is the present one.
+fn former_seller(db: &impl Read, day: i64) -> Result<Option<Seller>, StorageError> {
+    for row in db.range(&FORMER_SELLER, day + 1..) {
+        if let (_, FormerSeller(Some(former))) = row? {
+            return Ok(Some(former));
+        }
+    }
+    Ok(None)
 }
 
 /// The seller at the end of the day `booked`; `None`: today.
 pub(super) fn seller_on(db: &impl Read, booked: Option<Timestamp>) -> Result<Option<Seller>, StorageError> {
     let Some(mut seller) = db.get(&SELLER, &0)? else { return Ok(None) };
     if let Some(booked) = booked
-        && let Some((_, former)) = db.range(&FORMER_SELLER, day_of(booked) + 1..).next().transpose()?
+        && let Some(former) = former_seller(db, day_of(booked))?
     {
         // The rates have their own dates.
         seller.vat_at = former.vat_at;

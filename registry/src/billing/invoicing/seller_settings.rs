@@ -144,11 +144,9 @@ impl Rule for SellerSet {
         }
 
         let old = ctx.get(&SELLER, &0)?;
+        keep_former_seller(ctx, old.as_ref())?;
         match &old {
-            Some(old) => {
-                keep_former_seller(ctx, old)?;
-                ctx.replace(&SELLER, &0, old, &self.seller)?;
-            }
+            Some(old) => ctx.replace(&SELLER, &0, old, &self.seller)?,
             None => ctx.insert(&SELLER, &0, &self.seller)?,
         }
 
