@@ -225,7 +225,7 @@ async fn a_repeated_credit_or_file_is_posted_only_with_force() {
     fs::write(node.data_dir().join("paid.csv"), "alpha,1.00,EUR,B1\nalpha,1.00,EUR,B2").unwrap();
     fs::write(node.data_dir().join("again.csv"), "alpha,1.00,EUR,B3").unwrap();
     run_line(&node, "billing adjust alpha 7.00EUR --reason outage").await;
-    run_line(&node, "billing pay --file paid.csv").await;
+    assert_eq!(run_on(&node, &["billing", "pay", "--file", "paid.csv"]).await.status, 0);
 
     for line in [
         "billing adjust alpha 7.00EUR --reason outage",
@@ -234,7 +234,8 @@ async fn a_repeated_credit_or_file_is_posted_only_with_force() {
     ] {
         let output = run_on(&node, &Vec::from_iter(line.split(' '))).await;
         assert!(output.status == 1 && output.err.contains("may be a duplicate"), "{line}: {}", output.err);
-        run_line(&node, &format!("{line} --force")).await;
+        let forced = run_on(&node, &Vec::from_iter(line.split(' ').chain(["--force"]))).await;
+        assert_eq!(forced.status, 0, "{line}: {}", forced.err);
     }
     assert!(run_line(&node, "billing accounts alpha").await.contains(" 24.00 EUR"));
 }

@@ -71,6 +71,12 @@ fn repeated(view: &View, new: &[ManualEntry]) -> Result<Vec<Caveat>, StorageErro
     Ok(all)
 }
 
+/// What one command has posted to an account, and one of its entries.
+struct CommandSum {
+    units: i64,
+    entry: EventKey,
+}
+
 /// The newest entry of each amount in the last ten days, apart from refunds and reversals.
 fn recent_manual_entries(
     view: &View,
@@ -90,17 +96,27 @@ fn recent_manual_entries(
         return Ok(found);
     }
 
+    let mut sums_by_command = BTreeMap::new();
     for posted in billing::entries(view, registrar, currency, newest).take(ENTRIES_SEARCHED_MAX) {
         let posted = posted?;
         if posted.row.at < since {
             break;
         }
         let entry = &posted.entry;
-        let is_plain =
-            entry.kind == LedgerEntryKind::Manual && entry.charge.is_none() && entry.reference.is_empty();
+        let is_plain = entry.kind == LedgerEntryKind::Manual
+            && entry.charge.is_none()
+            && (entry.reference.is_empty() || entry.credited_invoice().is_some());
         if is_plain && !billing::is_reversed(view, posted.key)? {
             found.entry(entry.money.units).or_insert(posted.key);
+            let sum =
+                sums_by_command.entry(posted.key.row).or_insert(CommandSum { units: 0, entry: posted.key });
+            sum.units += entry.money.units;
         }
+    }
+
+    // A credit is divided among the unpaid invoices.
+    for CommandSum { units, entry } in sums_by_command.into_values().rev() {
+        found.entry(units).or_insert(entry);
     }
     Ok(found)
 }

@@ -176,7 +176,7 @@ async fn approver_sees_effects_beyond_object_fields() {
     let decide = CaseDecide { handle: "alpha-owner".into(), tld: None, decision: CaseDecision::Withdraw };
     for (command, expected) in [
         (Command::ManualEntry(book.clone()), "7,777.00"),
-        (Command::ManualEntryBatch(ManualEntryBatch { entries: vec![book] }), "7,777.00"),
+        (Command::ManualEntryBatch(ManualEntryBatch { entries: vec![book] }), "6,542.50"),
         (Command::SellerSet(Box::new(SellerSet { seller })), "9,999.00"),
         (Command::TokenCreate(Box::new(token)), "85 %"),
         (Command::CaseDecide(decide), "Withdraw case"),
