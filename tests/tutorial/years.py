@@ -74,6 +74,10 @@ class Years(NewTld):
         if "tld export" in command:
             yield
             self.one.run(f"sed -i -E 's/restore = \"[0-9.]+\"/restore = \"{self.chance.randrange(10, 40)}.{len(self.archived):02}\"/' example.toml")
+        elif "verify --keys" in command:
+            self.one.run("cp /mnt/offline/recovery.keys .")
+            yield
+            self.one.run("rm recovery.keys")
         elif "tld plan" in command:
             yield
             self.values["06da-c652"] = re.findall(r"--plan (\S+)", self.output)[0]

@@ -14,8 +14,8 @@ use registry::{
         upgrade::UpgradeNote,
     },
     crypto::{
-        keys::{self, KeyFingerprint},
-        recovery_key::RecoveryKeySet,
+        keys::{self, EpochStage, KeyFingerprint},
+        recovery_key::{self, RecoveryKeySet},
         seal::{Keys, RepositoryKeys},
     },
     engine::{
@@ -119,7 +119,11 @@ impl RestoreTarget {
         let RestoreTarget { store, log, mut staging } = self;
         let view = store.view();
         let digest_offset = verify_state(&view)?;
-        let mut keys = available.select(&needed_by(&view)?)?;
+        let epochs = BTreeMap::from_iter(keys::all(&view)?);
+        // Whoever gets the new disk must not read what a retired key has sealed.
+        let mut keys = available.select(&needed_by(&view)?)?.filter(|epoch, _| {
+            !epochs.get(&epoch).is_some_and(|known| matches!(known.stage, EpochStage::Retired { .. }))
+        });
         staging.ensure_sandbox_matches(registry::repository::is_sandbox(&view)?)?;
 
         let mut removed = Vec::new();
@@ -157,6 +161,15 @@ impl RestoreTarget {
         }
 
         if let Some(loss) = loss.as_mut().filter(|_| repeats_revocations) {
+            if let Some(later) = loss.recovery_key
+                && recovery_key::current(&store.view())? != Some(later)
+                && recovery_key::current(&store.view())?.is_some()
+            {
+                return Err(BackupError::Refused(format!(
+                    "the recovery key was replaced later, and the former one may be stolen. Give --keys the file with \
+                     the key {later}, or add --no-repeat if that key isn't yours"
+                )));
+            }
             commands.replace_retired_key(loss, &mut keys)?;
             commands.repeat_all(loss, &keys)?;
         }

@@ -5,14 +5,14 @@
 //! backups have are examined as in a restore to an earlier moment.
 
 use crate::{
-    BackupError, HistoryPoint, RestoredCluster, TakenBack,
+    AvailableKeys, BackupError, HistoryPoint, RestoredCluster, TakenBack,
     bootstrap_new_cluster::{Predecessor, RestoreTarget},
     former_members,
     recovery_archive::OldBackups,
     restore::replay,
     trial_restore::store_options,
 };
-use config::{FormerMember, KeyFile, KnownMembers, NodeBundle, SealingKeys, paths};
+use config::{FormerMember, KeyFile, KnownMembers, NodeBundle, paths};
 use durable::DEFAULT_MODE;
 use raft::RecoveredLog;
 use registry::{RegistrarId, StampedRequest, Timestamp, engine::tables};
@@ -31,7 +31,7 @@ use upgrade::{CheckedDataDir, OverlayDisk};
 pub struct RecoveryOptions {
     /// The directory of the old node.
     pub dir: PathBuf,
-    /// The exported keys, which an edge's disk needs.
+    /// The recovery key or an export, which an edge's disk needs.
     pub keys: Option<PathBuf>,
     /// The file that describes the new cluster.
     pub config: PathBuf,
@@ -184,7 +184,7 @@ impl StoppedNode {
 /// repeated is not known; the backups have later writes. In these cases, no new files are left behind.
 pub async fn recover(options: RecoveryOptions) -> Result<(RecoveryLoss, RestoredCluster), BackupError> {
     let RecoveryOptions { dir, keys, config, is_dry_run, skips_repetition, gives_up_writes } = options;
-    let disk = spawn_blocking(move || load(&dir, keys.as_deref(), &config, is_dry_run)).await??;
+    let mut disk = spawn_blocking(move || load(&dir, keys.as_deref(), &config, is_dry_run)).await??;
 
     let mut warnings = Vec::new();
     let archived = disk.backups.examine(&disk.target, disk.end, skips_repetition, &mut warnings).await?;
@@ -195,8 +195,12 @@ pub async fn recover(options: RecoveryOptions) -> Result<(RecoveryLoss, Restored
         ));
     }
 
+    let keys = match disk.key_file.take() {
+        Some(file) => disk.backups.recover_keys(file).await?,
+        None => disk.old.bundle.keys.clone().into(),
+    };
     let loss = disk.loss.clone();
-    let mut recovered = spawn_blocking(move || bootstrap(disk, archived, is_dry_run)).await??;
+    let mut recovered = spawn_blocking(move || bootstrap(disk, &keys, archived, is_dry_run)).await??;
     recovered.warnings.extend(warnings);
     Ok((loss, recovered))
 }
@@ -205,7 +209,7 @@ pub async fn recover(options: RecoveryOptions) -> Result<(RecoveryLoss, Restored
 struct LoadedDisk {
     old: StoppedNode,
     loss: RecoveryLoss,
-    keys: SealingKeys,
+    key_file: Option<KeyFile>,
     backups: OldBackups,
     target: RestoreTarget,
     /// The last entry of that log.
@@ -215,14 +219,11 @@ struct LoadedDisk {
 fn load(dir: &Path, keys: Option<&Path>, config: &Path, is_dry_run: bool) -> Result<LoadedDisk, BackupError> {
     let old = StoppedNode::open(dir)?;
     let loss = old.loss()?;
-    let keys: SealingKeys = match keys {
-        Some(file) => KeyFile::load(file)?.keys,
-        None if old.bundle.keys.is_empty() => {
-            let reason = "is an edge and has no keys; pass the file that `keys export` wrote with --keys";
-            return Err(BackupError::Refused(format!("{} {reason}", dir.display())));
-        }
-        None => old.bundle.keys.clone(),
-    };
+    if keys.is_none() && old.bundle.keys.is_empty() {
+        let reason = "is an edge and has no keys; pass the recovery key, or an export, with --keys";
+        return Err(BackupError::Refused(format!("{} {reason}", dir.display())));
+    }
+    let key_file = keys.map(KeyFile::load).transpose()?;
 
     // The marker is written last, so check that it can be before a new cluster exists.
     let marker = dir.join(paths::QUARANTINE_MARKER);
@@ -253,23 +254,24 @@ fn load(dir: &Path, keys: Option<&Path>, config: &Path, is_dry_run: bool) -> Res
     }
 
     let backups = OldBackups::of(&old.bundle, config)?;
-    Ok(LoadedDisk { old, loss, keys, backups, target, end })
+    Ok(LoadedDisk { old, loss, key_file, backups, target, end })
 }
 
 /// `archived` is what the backups know.
 fn bootstrap(
     disk: LoadedDisk,
+    keys: &AvailableKeys,
     archived: Predecessor,
     is_dry_run: bool,
 ) -> Result<RestoredCluster, BackupError> {
-    let LoadedDisk { old, keys, target, .. } = disk;
+    let LoadedDisk { old, target, .. } = disk;
     let dir = &old.bundle.dir;
     let members = old.members()?;
     let ids = members.iter().map(|member| member.id).chain(old.bundle.manifest.node.keys().copied());
     let highest = ids.fold(archived.highest, u64::max);
     let reason = format!("recovered from {}", dir.display());
     let predecessor = Predecessor { highest, members, has_current_addresses: true, reason, ..archived };
-    let bootstrapped = target.bootstrap(&keys.into(), predecessor)?;
+    let bootstrapped = target.bootstrap(keys, predecessor)?;
 
     if !is_dry_run {
         let reason = format!("its data was recovered into cluster {}\n", bootstrapped.cluster.cluster_id);

@@ -10,6 +10,7 @@ use registry::{
     Command, Timestamp,
     billing::InvoiceNumber,
     cluster::lost_changes::{self, LostChange, LostKind},
+    crypto::recovery_key::{self, RecoveryKey},
     repository::skipped_numbers,
 };
 use std::{
@@ -35,6 +36,8 @@ pub struct TakenBack {
     pub unlisted: BTreeMap<LostKind, usize>,
     /// The numbers that the next invoices and credit notes would have got.
     pub(crate) next_invoices: Vec<InvoiceNumber>,
+    /// The recovery key at the end.
+    pub(crate) recovery_key: Option<RecoveryKey>,
     /// How many events each registrar loses, by clID.
     pub events: BTreeMap<String, usize>,
 }
@@ -152,6 +155,7 @@ impl States {
             changes: changes.listed.into_iter().map(|change| (change, Repetition::NotTried)).collect(),
             unlisted: changes.unlisted,
             next_invoices: skipped_numbers::next_invoices(&lost)?,
+            recovery_key: recovery_key::current(&lost)?,
             events: lost_events::write(&lost, restored.header().index, events_dir)?,
         };
         Ok((loss, end))

@@ -77,13 +77,17 @@ pub async fn verify(catalog: &BackupCatalog, keys: Option<&Path>) -> Result<Back
 
         let verified = verify_log(catalog, backup, next, store.clone()).await.and_then(|reached| {
             let view = store.view();
-            let needed = needed_by(&view)?;
+            let mut needed = needed_by(&view)?;
+            needed.extend(backup.keys.clone());
             if let Some(available) = &available {
                 available.select(&needed)?;
             }
             if let Some(current) = recovery_key::current(&view)? {
-                // An older backup may need a retired key, which only a former recovery key decrypts.
-                ensure_saved(location, &saved, &needed, next.is_none().then_some(current))?;
+                // A retired key may be gone from the nodes, so only a former recovery key decrypts it.
+                ensure_saved(location, &saved, &needed, None)?;
+                if next.is_none() {
+                    ensure_saved(location, &saved, &needed_by(&view)?, Some(current))?;
+                }
             }
             Ok(reached)
         });

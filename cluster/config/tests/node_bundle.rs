@@ -144,7 +144,7 @@ fn nothing_is_overwritten_and_nothing_is_left_behind() {
     assert_eq!(fs::read(fixture.node(2).join(paths::NODE_KEY)).unwrap(), before);
     let mut left: Vec<_> = fs::read_dir(&data).unwrap().map(|e| e.unwrap().file_name()).collect();
     left.sort();
-    assert_eq!(left, ["node-2", "node-3"]);
+    assert_eq!(left, ["node-2", "node-3", "recovery.keys"]);
 }
 
 #[test]
@@ -154,11 +154,13 @@ fn the_output_says_what_to_do_next() {
     let file = ClusterFile::parse(&path, TEXT).unwrap();
     let fixture = init(&file).unwrap();
     assert_eq!(fixture.nodes, [1, 2, 3]);
-    assert_eq!(fixture.written.len(), 5);
-    assert!(fixture.written.iter().all(|dir| dir.is_dir()));
+    assert_eq!(fixture.written.len(), 6);
+    assert!(fixture.written.iter().all(|path| path.exists()));
     let output = fixture.to_string();
     let start = format!("namingo-node run --config {} --id 2", path.display());
-    for expected in [fixture.cluster_id.as_str(), "node-3/", start.as_str()] {
+    for expected in
+        [fixture.cluster_id.as_str(), "node-3/", "recovery.keys, to offline storage", start.as_str()]
+    {
         assert!(output.contains(expected), "{output}");
     }
 }

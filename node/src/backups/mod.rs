@@ -79,8 +79,7 @@ pub enum BackupServiceError {
     #[error("the cluster is on restore hold, so only `namingo-admin backup create` saves its changes")]
     OnHold,
     #[error(
-        "the registry has no recovery key; at feature level 10, run `namingo-admin keys export recovery.keys`, and move \
-         that file to offline storage"
+        "the registry has no recovery key; at feature level 10, `namingo-admin doctor` has the command that creates one"
     )]
     NoRecoveryKey,
     #[error(

@@ -6,14 +6,17 @@ use crate::{
 };
 use clap::Args;
 use registry::{
-    Command,
+    Command, CommandKind,
+    auth::approval,
     crypto::{
         keys::{self, EpochStage, KeyEpoch, KeyFingerprint},
         recovery_key::{self, RecoveryKey, RecoveryKeySet},
+        seal::SECRET_LEN,
     },
     engine::tables::{CONTACT, DOMAIN, KEY_EPOCH, REGISTRAR, USER},
     key_rotation::{KeyActivate, KeyPropose, KeyRetire},
     types::authinfo::AuthInfo,
+    view::state_time,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -109,6 +112,7 @@ impl Workflow for RotateKey {
     /// Proposes the epoch, distributes its secret, and only then makes it current. So every node and the backups have the
     /// secret before anything is sealed with it.
     async fn execute(self, context: &Context) -> Result<KeyRotated, ApiError> {
+        ensure_no_recovery_key_waits(&context.view().await?)?;
         let (epoch, proposed) = next_epoch(&context.view().await?)?;
         let control = &context.services().control;
         // If the backups can't take a key, this first try fails before a new one is on the disk.
@@ -189,8 +193,11 @@ pub struct SetRecoveryKey {
 
 impl Mutation for SetRecoveryKey {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
-        let invalid = || ApiError::bad_request("public_key", "a public key has 64 hexadecimal digits");
+        let invalid =
+            || ApiError::bad_request("public_key", "this is no X25519 public key of 64 hexadecimal digits");
         let key = RecoveryKey::parse(&self.public_key).ok_or_else(invalid)?;
+        // A point of low order would stop all backups.
+        config::encrypt_key(key, 0, &[0; SECRET_LEN]).map_err(|_| invalid())?;
         let set = if self.replace {
             RecoveryKeySet::next(&context.view().await?, key)?
         } else {
@@ -198,6 +205,18 @@ impl Mutation for SetRecoveryKey {
         };
         Ok(Prepared::new(Command::RecoveryKeySet(set)))
     }
+}
+
+/// The new secret would be encrypted to the old recovery key, which may be stolen.
+fn ensure_no_recovery_key_waits(view: &View) -> Result<(), ApiError> {
+    for (number, request) in approval::pending(view, state_time(view))? {
+        if request.command_kind() == Some(CommandKind::RecoveryKeySet) {
+            let message =
+                format!("a new recovery key waits as approval {number}; approve or reject it first");
+            return Err(ApiError::new(ApiErrorKind::Refused, "recovery_key_waits", message));
+        }
+    }
+    Ok(())
 }
 
 fn not_rotated(error: impl fmt::Display) -> ApiError {

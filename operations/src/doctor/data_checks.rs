@@ -6,6 +6,7 @@ use super::{
     DoctorFinding, FindingStatus, Observations, Probe,
     finding::node_subject,
 };
+use config::command_hint::quote;
 use registry::{
     HOUR_MS, Timestamp,
     crypto::recovery_key,
@@ -162,18 +163,19 @@ fn local_backups(seen: &Observations) -> Option<DoctorFinding> {
 fn recovery_key(view: &View, seen: &Observations) -> Result<Vec<DoctorFinding>, StorageError> {
     let mut found = Vec::new();
     // The key is good for nothing else.
-    if seen.nodes.values().all(|node| node.backup.is_none()) {
-        return Ok(found);
-    }
+    let Some(voter) = seen.nodes.values().find(|node| node.backup.is_some()) else { return Ok(found) };
 
     if recovery_key::is_missing(view)? {
         let message = "The registry has no recovery key, so a restore depends on an export of the keys.";
         let finding =
             RecoveryKey.failure("", message).with_step("Create one, and move its file to offline storage.");
-        found.push(finding.with_command("namingo-admin keys export recovery.keys"));
+        // There, this check finds the file until it is taken away.
+        found.push(
+            finding.with_command(format!("namingo-admin keys export {}", quote(&voter.recovery_key_file))),
+        );
     }
-    for (id, node) in &seen.nodes {
-        let Some(file) = &node.recovery_key_file else { continue };
+    for (id, node) in seen.nodes.iter().filter(|(_, node)| node.has_recovery_key_file) {
+        let file = &node.recovery_key_file;
         let message = format!("The recovery key is on the machine of node {id}, and would be lost with it.");
         let step = format!("Move {file} to offline storage. Without it, nobody can restore a backup.");
         found.push(RecoveryKey.failure(&node_subject(*id), message).with_step(step));

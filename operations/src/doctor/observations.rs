@@ -90,8 +90,9 @@ pub struct NodeObservation {
     pub round_trip_max_ms: u64,
     /// The directory of the certificate authority, if it has the key.
     pub authority_dir: Option<String>,
-    /// The file with the recovery key's secret half, if it is still where `init` has put it.
-    pub recovery_key_file: Option<String>,
+    /// Where `init` puts the recovery key's secret half, and whether that file exists.
+    pub recovery_key_file: String,
+    pub has_recovery_key_file: bool,
     /// Whether the backups are on the same file system as the node's data.
     pub has_local_backups: bool,
     /// `None`: not configured. `Passed(None)`: the location has no backup.

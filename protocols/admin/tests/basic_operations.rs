@@ -393,6 +393,8 @@ async fn keys_are_listed_rotated_and_retired() {
         |seq, command| node.backend.run(command, Actor::System, SvTrid { node: 7, boot: 7, seq }).unwrap();
     run(1, Command::KeyPropose(KeyPropose { epoch: 1, fingerprint: secret_of(1) }));
     run(2, Command::KeyActivate(KeyActivate { epoch: 1, fingerprint: secret_of(1) }));
+    let set = |public_key| operations::SetRecoveryKey { public_key, replace: true };
+    assert_eq!(api_error(node.client.call(&set("00".repeat(32))).await).reason, "public_key");
     let rotated = node.client.call(&operations::RotateKey::default()).await.unwrap();
     assert_eq!((rotated.epoch, rotated.nodes.as_slice()), (2, [1, 2].as_slice()));
     let broken = api_error(node.client.call(&operations::RotateKey::default()).await);

@@ -38,9 +38,11 @@ const WITHOUT_COMMAND: [&str; 10] = [
 ];
 
 /// Operations whose command needs a long history: a sent mail, a month with charges, a proposal of a colleague, members
-/// that all answer, an upgrade, a published delegation, a confirmed registry lock, an alarm, a defect, or a bank statement. `duty/set-sftp` needs OpenPGP
+/// that all answer, an upgrade, a published delegation, a confirmed registry lock, an alarm, a defect, a restore, an import, or a bank statement. `duty/set-sftp` needs OpenPGP
 /// keys, and has the command of `duty/set-icann-api`.
-const NOT_REACHED: [&str; 14] = [
+const NOT_REACHED: [&str; 16] = [
+    "jobs/discard",
+    "import/end",
     "alarm/close",
     "zone/release",
     "data/repair",
@@ -73,7 +75,7 @@ fn requests(route: &str, fixture: &Fixture) -> Vec<Value> {
         "tld/create" => vec![json!({"model": "minimum"})],
         "tld/apply" => vec![json!({"file": POLICY, "plan": fixture.plan})],
         "tld/mark" | "tld/unmark" => vec![json!({"name": "example", "kind": "blocked", "labels": ["nic"]})],
-        "keys/set-recovery-key" => vec![json!({"public_key": digest})],
+        "keys/set-recovery-key" => vec![json!({"public_key": "09".repeat(32)})],
         "keys/retire" => vec![json!({"now": true})],
         "registrar/create" | "registrar/set-password" => vec![json!({"password": "alpha-secret"})],
         "registrar/onboard" => vec![json!({"handle": "delta", "name": "Delta", "password": "alpha-secret"})],

@@ -75,6 +75,9 @@ fn a_rotation_needs_the_location_and_going_back_keeps_a_stolen_key_out() {
 
     deployment.stop(1);
     deployment.run("rm -r data/cluster");
+    let output =
+        deployment.fail(&format!("{RESTORE} --keys recovery.keys --config cluster.toml --at {before}"));
+    assert!(output.contains("the recovery key was replaced later"), "{output}");
     let output = deployment.run(&format!("{RESTORE} --keys new.keys --config cluster.toml --at {before}"));
     deployment.start_printed(&output);
     let keys = deployment.json(&format!("{ADMIN} keys list"));

@@ -3,7 +3,10 @@
 use super::sealing_keys::comma_separated;
 use crate::{
     commands::backup::open_location,
-    output::result::{CliError, CommandOutput},
+    output::{
+        self,
+        result::{CliError, CommandOutput},
+    },
     target_node::TargetNode,
 };
 use admin::CallError;
@@ -136,6 +139,13 @@ async fn recover_keys(target: &TargetNode, node_dir: &Path, file: &Path) -> Resu
     };
 
     let manifest = BootstrapManifest::load(&node_dir.join(paths::BOOTSTRAP_MANIFEST)).map_err(failed)?;
-    let location = open_location(&location, &config).await?.for_cluster(&manifest.cluster_id);
-    Ok(AvailableKeys::recover(content, &location).await?.recovered_for(node_dir))
+    let recover = async {
+        let location = open_location(&location, &config).await?.for_cluster(&manifest.cluster_id);
+        Ok(AvailableKeys::recover(content, &location).await?.recovered_for(node_dir))
+    };
+    // The file itself may have the key that the node lacks.
+    Ok(recover.await.unwrap_or_else(|error: CliError| {
+        output::note(&format!("WARNING: the keys in the backups can't be read: {error}"));
+        SealingKeys::default()
+    }))
 }

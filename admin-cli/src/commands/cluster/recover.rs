@@ -22,7 +22,7 @@ pub struct RecoverArgs {
     /// The file of the new cluster: like cluster.toml, with another data_dir
     #[arg(long, value_name = "FILE")]
     config: PathBuf,
-    /// What `keys export` wrote, if the directory is that of an edge
+    /// The recovery key, or what `keys export` wrote, if the directory is that of an edge
     #[arg(long, value_name = "FILE")]
     keys: Option<PathBuf>,
     /// Don't repeat the revocations, holds and erasures that the backups have after this disk. Then the backups need

@@ -248,3 +248,27 @@ pub fn price(class: &str, units: i64) -> PriceRow {
         restore: each,
     }
 }
+
+#[tokio::test]
+async fn a_new_recovery_key_needs_approval_and_no_rotation_overtakes_it() {
+    let harness = Harness::new();
+    let administrator = harness.user("administrator");
+    harness.operate(crate::harness::add_user("ada", registry::auth::Role::Administrator, None));
+    let context = || {
+        operations::Context::for_session(
+            harness.services.clone(),
+            &administrator,
+            harness.now(),
+            harness.view(),
+        )
+    };
+    let key = registry::crypto::recovery_key::RecoveryKey([9; 32]);
+    let set = Command::RecoveryKeySet(registry::crypto::recovery_key::RecoveryKeySet::first(key));
+    let actor = administrator.actor("stolen");
+    harness.run_ok(&actor, operations::approval_request(set));
+
+    let refused = operations::dispatch(context(), "keys/rotate", br#"{"now": true}"#).await.unwrap_err();
+    assert_eq!(refused.reason, "recovery_key_waits");
+    let review = harness.get("administrator", "/approvals/1").await;
+    assert_has(&review, &["Set the recovery key", &key.to_string()]);
+}
