@@ -200,7 +200,7 @@ impl Workflow for FinishImport {
         if import::by_number(&context.view().await?, import)?.awaits_comparison() {
             if !force {
                 let message = format!(
-                    "import {import} has not passed `namingo-admin import compare`, so registrars could register names \
+                    "import {import} has not passed `import compare`, so registrars could register names \
                      that it lacks. To finish it anyway, add --force"
                 );
                 return Err(ApiError::new(ApiErrorKind::Refused, "comparison_required", message));

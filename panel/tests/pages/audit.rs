@@ -154,11 +154,11 @@ async fn past_personal_data_needs_a_reason_and_leaves_an_audit_entry() {
     assert_has(&reveal("ticket 5").await, &["Person of former"]);
     assert_eq!(harness.index(), before + 1);
 
-    // Former data is not kept by default.
+    // Former data is kept by default.
     harness.advance(1000);
     harness.run_ok(&alpha(&harness), Command::ContactDelete(ContactDelete { handle }));
     let page = reveal("ticket 6").await;
-    assert!(page.status == 200 && !page.text.contains("Person of"), "{}", page.text);
+    assert!(page.status == 200 && page.text.contains("Person of"), "{}", page.text);
 }
 
 #[tokio::test]

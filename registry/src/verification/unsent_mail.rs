@@ -45,8 +45,8 @@ impl VerificationCase {
         let waited = at.0 - since.0;
         if let Some(delete) = &mut self.delete {
             *delete = delete.plus_ms(waited);
-        } else {
-            // `hold` was rounded up to a day of suspensions. A second's wait must not move it to the next one.
+        } else if waited >= NOTABLE_DELAY_MS {
+            // `hold` was rounded up to a day of suspensions, so a short wait must not move it to the next one.
             let unrounded = self.hold.plus_ms(waited).min(at.plus_days(policy.verify_days));
             self.hold = self.hold.max(policy.next_suspension_time(unrounded));
         }

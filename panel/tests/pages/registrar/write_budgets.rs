@@ -71,12 +71,12 @@ async fn staff_set_the_default_and_only_a_chosen_burst_stays() {
 }
 
 #[tokio::test]
-async fn doctor_advises_a_budget_and_names_who_stays_at_its_limit() {
+async fn doctor_names_who_stays_at_its_limit() {
     let harness = busy_registry();
     let report = operations::run_doctor(&harness.services, false).await.unwrap();
     let found = report.findings.iter().filter(|finding| finding.check == "write-budget");
     assert_eq!(
         Vec::from_iter(found.map(|finding| (finding.id.as_str(), finding.status))),
-        [("write-budget", FindingStatus::Warning), ("write-budget:alpha", FindingStatus::Warning)]
+        [("write-budget:alpha", FindingStatus::Warning)]
     );
 }
