@@ -94,6 +94,7 @@ fn requests_end_when_declined_or_late_and_contacts_are_erased() {
     fixture.done(&user(), request_lock("a.test", NewLockChange::Remove));
     fixture.done(&Actor::System, respond(&fixture, "a.test", 1, false));
     fixture.done(&user(), request_lock("a.test", NewLockChange::Remove));
+    crate::mail::send_mails(&fixture);
     let late = respond(&fixture, "a.test", 0, true);
     fixture.advance(DAY);
     assert_eq!(fixture.refused(&Actor::System, late), Refusal::LinkInvalid);

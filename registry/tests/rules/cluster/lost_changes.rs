@@ -429,6 +429,7 @@ fn money_privacy_and_staffs_decisions_are_listed() {
 
     let lines = restore.repeat();
     let expected = [
+        "repeated hold: b.example: reserved for alpha",
         "listed money: payment of 777.00 EUR for alpha",
         "listed privacy: contact reg-1 publishes data that was withdrawn",
         "listed decision: contact_update adm-1 by",

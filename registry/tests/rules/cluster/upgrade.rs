@@ -53,7 +53,7 @@ fn a_raise_changes_what_it_has_announced_and_nothing_else() {
     let previous = fixture.last_row().fields(&fixture.view()).unwrap();
     assert_eq!(
         previous.iter().filter(|(field, _)| field.contains("authinfo_reset")).count(),
-        2,
+        3,
         "{previous:?}"
     );
 }

@@ -123,6 +123,8 @@ fn nothing_is_disclosed_before_the_registrant_has_had_a_day_to_object() {
 fn disclosed_data_can_be_collected_for_a_week_after_its_mail() {
     let fixture = with_objections();
     fixture.done(&Actor::System, submit("police", "shop.test", "crime", NAME));
+    let (number, _) = newest(&fixture, "shop.test");
+    fixture.done(&Actor::System, Command::DisclosureConfirm(disclosure::DisclosureConfirm { number }));
     fixture.done(&staff_user("maria"), decision(&fixture, "shop.test", NAME, false));
     run_until(&fixture, day(8));
     send_mails(&fixture);

@@ -305,6 +305,7 @@ fn no_redemption_period_ends_while_its_registrar_is_locked_out() {
     let without_redemption = Policy {
         at_expiry: AtExpiry::Hold,
         auto_renew_grace_days: 0,
+        expired_hold_days: 1,
         redemption_days: 0,
         ..Policy::default()
     };

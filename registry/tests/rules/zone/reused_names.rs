@@ -329,7 +329,7 @@ fn strangers_cannot_prevent_a_delete_by_naming_servers() {
 
 #[test]
 fn a_deletion_for_verification_does_not_bring_a_purged_server_back() {
-    let fixture = Fixture::new().with_contacts();
+    let fixture = Fixture::with_still_clock().with_contacts();
     let verifying = verifying(PendingState::In).stored_tld("test").policy;
     let policy = Policy {
         hosts: HostModel::Attributes,
