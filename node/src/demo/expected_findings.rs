@@ -18,8 +18,10 @@ fn of_services(file: &ClusterFile) -> Vec<(FindingStatus, String)> {
         (Warning, "No mail server is configured,".to_owned()),
         (Unknown, "Some published addresses were not checked: cluster.toml has no resolver".to_owned()),
         (Failure, "No backups are configured.".to_owned()),
+        (Failure, "The backups are on the same file system".to_owned()),
     ];
     for id in file.nodes.keys() {
+        all.push((Failure, format!("The recovery key is on the machine of node {id},")));
         all.push((Warning, format!("The certificate authority's key is on the machine of node {id}.")));
         // On a small machine. The figure assumes full caches, and a demonstration doesn't fill them.
         let needed_mib = file.memory_needed_mib(*id);

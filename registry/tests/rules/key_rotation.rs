@@ -57,6 +57,14 @@ pub fn set_recovery_key(number: u32, byte: u8) -> Command {
     Command::RecoveryKeySet(RecoveryKeySet { number, key: RecoveryKey([byte; 32]) })
 }
 
+pub fn recovery_key_sample() -> (storage::View, registry::StampedRequest) {
+    let fixture = Fixture::new();
+    let view = fixture.view();
+    let request = fixture.request(&operator(), set_recovery_key(1, 1));
+    assert!(matches!(fixture.send(&request), Outcome::Done(_)));
+    (view, registry::StampedRequest { at: fixture.now(), request: request.into() })
+}
+
 /// The keys of both epochs. The second is current.
 pub fn both() -> Keys {
     Keys::new(&BTreeMap::from([(1, [7; SECRET_LEN]), (2, [8; SECRET_LEN])]))

@@ -270,5 +270,5 @@ async fn a_new_recovery_key_needs_approval_and_no_rotation_overtakes_it() {
     let refused = operations::dispatch(context(), "keys/rotate", br#"{"now": true}"#).await.unwrap_err();
     assert_eq!(refused.reason, "recovery_key_waits");
     let review = harness.get("administrator", "/approvals/1").await;
-    assert_has(&review, &["Set the recovery key", &key.to_string()]);
+    crate::harness::assert_has(&review, &["Set the recovery key", &key.to_string()]);
 }
