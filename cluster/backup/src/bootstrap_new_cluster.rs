@@ -15,7 +15,7 @@ use registry::{
     },
     crypto::{
         keys::{self, EpochStage, KeyFingerprint},
-        recovery_key::{self, RecoveryKeySet},
+        recovery_key::{self, RecoveryKey, RecoveryKeySet},
         seal::{Keys, RepositoryKeys},
     },
     engine::{
@@ -161,15 +161,7 @@ impl RestoreTarget {
         }
 
         if let Some(loss) = loss.as_mut().filter(|_| repeats_revocations) {
-            if let Some(later) = loss.recovery_key
-                && recovery_key::current(&store.view())? != Some(later)
-                && recovery_key::current(&store.view())?.is_some()
-            {
-                return Err(BackupError::Refused(format!(
-                    "the recovery key was replaced later, and the former one may be stolen. Give --keys the file with \
-                     the key {later}, or add --no-repeat if that key isn't yours"
-                )));
-            }
+            ensure_latest_recovery_key(&store.view(), loss.recovery_key)?;
             commands.replace_retired_key(loss, &mut keys)?;
             commands.repeat_all(loss, &keys)?;
         }
@@ -208,6 +200,19 @@ impl RestoreTarget {
             next_invoices,
         })
     }
+}
+
+/// Refuses a state that would go back to a recovery key which the lost changes have replaced.
+fn ensure_latest_recovery_key(view: &View, latest: Option<RecoveryKey>) -> Result<(), BackupError> {
+    if let Some(latest) = latest
+        && recovery_key::current(view)?.is_some_and(|current| current != latest)
+    {
+        return Err(BackupError::Refused(format!(
+            "the recovery key was replaced later, and the former one may be stolen. Give --keys the file with the key \
+             {latest}, or add --no-repeat if that key isn't yours"
+        )));
+    }
+    Ok(())
 }
 
 /// The state was verified when it was loaded, so an offset comes from a defect of the rules. A new cluster has no peers
