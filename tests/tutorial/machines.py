@@ -61,6 +61,8 @@ def create_network() -> None:
     finish(start("""
         mount -t tmpfs -o mode=755 none /mnt
         mount -t tmpfs -o mode=755 none /run
+        # libfaketime leaves files here, named by process id.
+        mount -t tmpfs none /dev/shm
         mkdir /mnt/bin /mnt/backup /mnt/offline
         ip link set lo up
         ip link add name switch type bridge mcast_snooping 0

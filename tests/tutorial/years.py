@@ -68,12 +68,16 @@ class Years(NewTld):
         self.one.run("systemctl restart namingo knot")
         self.one.wait_for("days after the last command", "namingo-admin cluster status")
         self.one.run("namingo-admin clock accept")
+        # The days in between would each have had their backup.
+        self.one.run("namingo-admin backup create")
 
     @contextmanager
     def around(self, command: str) -> Iterator[None]:
         if "tld export" in command:
             yield
-            self.one.run(f"sed -i -E 's/restore = \"[0-9.]+\"/restore = \"{self.chance.randrange(10, 40)}.{len(self.archived):02}\"/' example.toml")
+            # The price falls each year, since a rise needs notice.
+            price = 20 - len(self.archived)
+            self.one.run(f"sed -i -E 's/restore = \"[0-9.]+\"/restore = \"{price}.00\"/' example.toml")
         elif "verify --keys" in command:
             self.one.run("cp /mnt/offline/recovery.keys .")
             yield
@@ -102,7 +106,7 @@ class Years(NewTld):
         for epoch in keys["epochs"]:
             if epoch["stage"] == "active" and epoch["epoch"] != keys["current"]:
                 self.one.run(f"namingo-admin keys retire {epoch['epoch']} --now")
-                wait_for("retired", lambda number=epoch["epoch"]: self.ask(f"keys show {number}")["epochs"][0]["stage"])
+                wait_for("retired", lambda number=epoch["epoch"]: self.ask(f"keys show {number}")["stage"])
                 self.one.run(f"rm /var/lib/namingo/node-*/keys/epoch-{epoch['epoch']}.key")
 
     def register_and_archive(self, label: str) -> None:
@@ -119,7 +123,8 @@ class Years(NewTld):
     def restore_from_first_day(self) -> None:
         self.replace_server()
         for label, name in self.archived.items():
-            self.one.expect(f"namingo-admin privacy registrant {label}.example --reason test", 0, name)
+            self.one.run(f"namingo-admin domain show {label}.example")
+            self.one.expect(f"namingo-admin contact show {label} --reason test", 0, name)
 
     def assert_zone_validates(self) -> None:
         """The world catches up with the registry's clock. The parent still has the first day's DS record."""

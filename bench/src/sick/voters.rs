@@ -23,6 +23,8 @@ use tests::{
 };
 
 const HEALTH_TIMEOUT_S: u64 = 30;
+/// `--old` may be a release without `cluster init --no-backup`. These backups are too rare to disturb a case.
+const BACKUP: &str = "[backup]\nto = \"backup\"\nlog_every_s = 3600\n";
 
 pub struct Voters {
     pub cluster: WanCluster,
@@ -59,7 +61,7 @@ impl Voters {
         if settings.prefer_leader {
             edits.push((format!("[node.{sick}]\n"), format!("[node.{sick}]\nprefer_leader = true\n")));
         }
-        let edit = |text: String| edits.iter().fold(text, |text, (from, to)| text.replace(from, to));
+        let edit = |text: String| edits.iter().fold(text + BACKUP, |text, (from, to)| text.replace(from, to));
         let mut cluster = WanCluster::bootstrap_with(wan, &old, &["voter"; 3], edit);
 
         // Node 3 comes last, so that it forgets the manual transfer, which would turn its `prefer_leader` off.

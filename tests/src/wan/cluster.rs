@@ -89,9 +89,11 @@ impl WanCluster {
                 services(role).map(|(name, port)| format!("{name} = \"{}\"\n", cluster.wan.at(node, port))),
             );
         }
-        cluster.write("cluster.toml", edit(text));
+        let text = edit(text);
+        let backup_option = if text.contains("[backup]") { "" } else { " --no-backup" };
+        cluster.write("cluster.toml", text);
         cluster.write("password", "alpha-secret");
-        cluster.admin(1, "cluster init --config cluster.toml");
+        cluster.admin(1, &format!("cluster init --config cluster.toml{backup_option}"));
 
         let nodes = 1..=roles.len() as u64;
         nodes.clone().for_each(|node| cluster.start(node));

@@ -277,7 +277,7 @@ fn one_server_starts_with_one_command_and_grows_by_invitations() {
     machines.run("a", "admin registrar onboard alpha", 1, "give it with --name");
     machines.run("a", "admin tld create xx", 0, "");
     machines.wait_until("the service domain is reserved", || {
-        machines.run("a", "admin tld show xx --json", 0, "").contains("cluster.toml mentions it")
+        machines.run("a", "admin tld show xx --names --json", 0, "").contains("cluster.toml mentions it")
     });
 
     let invite = format!("admin cluster invite {second}");

@@ -1,6 +1,6 @@
 //! One write budget over three nodes and all interfaces. `bench budget` measures its rate.
 
-use crate::{doctor::apply_remedy, panel::http_client::Client};
+use crate::panel::http_client::Client;
 use serde_json::{Value, json};
 use std::thread;
 use test_support::Deadline;
@@ -9,7 +9,7 @@ use tests::{admin_cli::admin, api_client::ApiClient, test_cluster::TestCluster, 
 #[test]
 fn beyond_the_budget_epp_waits_and_the_api_refuses() {
     let registry = TestCluster::start(3, 0);
-    assert!(apply_remedy(&registry, "warning write-budget", &[]).contains("20/s, burst 500"));
+    admin(&registry, "registrar write-budget --max-writes-per-second 20");
     let limited = admin(&registry, "registrar write-budget --max-wait-seconds 100");
     assert!(limited.contains("20/s, burst 500") && limited.contains("100 s"), "{limited}");
     let refusal = registry.admin_refused(1, &["registrar", "write-budget", "--max-wait-seconds", "121"]);

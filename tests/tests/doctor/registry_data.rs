@@ -60,11 +60,7 @@ fn import(registry: &TestCluster) {
     expect(registry, &["failure imports:1: repeat `import run`"]);
     assert_refused(registry, "import finish 1 --reason early", "is interrupted");
     admin(registry, &import);
-    assert_refused(
-        registry,
-        "import finish 1 --reason early",
-        "has not passed `namingo-admin import compare`",
-    );
+    assert_refused(registry, "import finish 1 --reason early", "comparison_required");
 
     apply_remedy(registry, "failure imports:1: comparison", &[("FILES", dir.to_str().unwrap())]);
     apply_remedy(registry, "failure imports:1: is open", &[]);

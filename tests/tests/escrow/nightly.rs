@@ -137,6 +137,8 @@ fn only_the_pinned_server_gets_files_and_a_thin_deposit_has_only_domains_and_reg
     assert!(registry.stop());
     registry.speedup = "deposits=20";
     registry.start_node(1);
+    // Otherwise the credentials could be re-encrypted in the middle of the `duty set` below, which is then refused.
+    registry.wait_logged("re-encrypted data");
     advance(&registry, "13h");
     let failing = wait_for(&registry, 1, "brda test", "failing");
     assert!(failing["error"].as_str().unwrap().contains("host key is not the pinned one"), "{failing}");

@@ -16,8 +16,9 @@ fn registry() -> TestCluster {
     for dir in ["node-1", "node-2", "ca", "admin"] {
         fs::remove_dir_all(registry.data_dir.join(dir)).unwrap();
     }
+    fs::remove_file(registry.data_dir.join("recovery.keys")).unwrap();
     let mut init = std::process::Command::new(tests::test_cluster::program("namingo-admin"));
-    let output = init.args(["cluster", "init", "--config"]).arg(config).output().unwrap();
+    let output = init.args(["cluster", "init", "--no-backup", "--config"]).arg(config).output().unwrap();
     assert!(output.status.success(), "{output:?}");
     registry.restart(1, 1);
     registry

@@ -205,7 +205,7 @@ fn assert_altered_is_refused(words: &[&str], alter: impl FnOnce(&Path)) {
 
 #[test]
 fn newer_data_is_refused_with_the_level_or_version_that_it_needs() {
-    const LATER: Table<u8, u64> = Table::new(250, "later");
+    const LATER: Table<u8, u64> = Table::new(254, "later");
     let next = feature_level::NEWEST + 1;
     let needed = format!("run a version that reads level {next}");
     assert_altered_is_refused(&[&needed], |data| {

@@ -122,10 +122,11 @@ fn nothing_is_disclosed_before_the_registrant_has_had_a_day_to_object() {
 #[test]
 fn disclosed_data_can_be_collected_for_a_week_after_its_mail() {
     let fixture = with_objections();
-    fixture.done(&Actor::System, submit("police", "shop.test", "crime", NAME));
+    fixture.done(&Actor::System, submit("rita", "shop.test", "rights", NAME));
     let (number, _) = newest(&fixture, "shop.test");
     fixture.done(&Actor::System, Command::DisclosureConfirm(disclosure::DisclosureConfirm { number }));
     fixture.done(&staff_user("maria"), decision(&fixture, "shop.test", NAME, false));
+    fixture.done(&staff_user("jonas"), decision(&fixture, "shop.test", Claims::NONE, true));
     run_until(&fixture, day(8));
     send_mails(&fixture);
     assert_eq!(newest(&fixture, "shop.test").1.collectable_until(), Some(day(15)));

@@ -307,6 +307,7 @@ fn no_redemption_period_ends_while_its_registrar_is_locked_out() {
         auto_renew_grace_days: 0,
         expired_hold_days: 1,
         redemption_days: 0,
+        restore_report_days: 0,
         ..Policy::default()
     };
     for (level, is_kept) in [(9, false), (10, true)] {
