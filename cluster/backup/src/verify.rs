@@ -16,9 +16,10 @@ use config::KeyFile;
 use registry::{
     Timestamp,
     crypto::recovery_key::{self, RecoveryKey},
+    engine::tables::RECOVERY_KEY,
 };
 use std::{fs::Permissions, os::unix::fs::PermissionsExt, path::Path, sync::Arc};
-use storage::{Read, Store};
+use storage::{Read, Store, View};
 use tempfile::TempDir;
 use tokio::task::spawn_blocking;
 
@@ -48,6 +49,7 @@ pub async fn verify(catalog: &BackupCatalog, keys: Option<&Path>) -> Result<Back
         Some(file) => Some(AvailableKeys::recover(KeyFile::load(file)?, location).await?),
         None => None,
     };
+    let file_key = available.as_ref().and_then(|keys| keys.recovery_key);
     let saved = saved::read(location, None).await?;
     let mut found = BackupVerification {
         intact: Vec::new(),
@@ -60,7 +62,10 @@ pub async fn verify(catalog: &BackupCatalog, keys: Option<&Path>) -> Result<Back
     let mut next: Option<&BackupManifest> = None;
     for backup in catalog.backups.iter().rev() {
         if let Some(Err(missing)) = available.as_ref().map(|keys| keys.select(&backup.keys)) {
-            found.record(missing)?;
+            // The user's file is not to blame for a key that the location lacks.
+            let lost =
+                ensure_saved(location, &saved, &backup.keys, None).err().filter(|_| file_key.is_some());
+            found.record(lost.unwrap_or(missing))?;
             continue;
         }
 
@@ -79,9 +84,6 @@ pub async fn verify(catalog: &BackupCatalog, keys: Option<&Path>) -> Result<Back
             let view = store.view();
             let mut needed = needed_by(&view)?;
             needed.extend(backup.keys.clone());
-            if let Some(available) = &available {
-                available.select(&needed)?;
-            }
             if let Some(current) = recovery_key::current(&view)? {
                 // A retired key may be gone from the nodes, so only a former recovery key decrypts it.
                 ensure_saved(location, &saved, &needed, None)?;
@@ -89,8 +91,16 @@ pub async fn verify(catalog: &BackupCatalog, keys: Option<&Path>) -> Result<Back
                     ensure_saved(location, &saved, &needed_by(&view)?, Some(current))?;
                 }
             }
+            if let Some(available) = &available {
+                available.select(&needed)?;
+            }
             Ok(reached)
         });
+        if let Some(key) = file_key.filter(|_| next.is_none())
+            && let Err(error) = ensure_not_replaced(&store.view(), key)
+        {
+            found.record(error)?;
+        }
         match verified {
             Ok((until, first_unread)) => {
                 if let Some(next) = next.filter(|next| first_unread < next.index && until < next.at()) {
@@ -142,6 +152,21 @@ async fn verify_log(
 
     spawn_blocking(move || verify_state(&store.view())).await??;
     Ok((until, reader.next))
+}
+
+/// A replaced key restores today's backups, but none after the next rotation.
+fn ensure_not_replaced(view: &View, key: RecoveryKey) -> Result<(), BackupError> {
+    let Some(current) = recovery_key::current(view)?.filter(|current| *current != key) else { return Ok(()) };
+    // A key that the state doesn't know may be so new that it is not archived yet.
+    for row in view.range(&RECOVERY_KEY, ..) {
+        let (_, former) = row?;
+        if former == key {
+            return Err(BackupError::Refused(format!(
+                "the recovery key {key} was replaced; use the file with the key {current}"
+            )));
+        }
+    }
+    Ok(())
 }
 
 /// Checks that a recovery key, or any, would find the keys.
