@@ -9,7 +9,7 @@ use std::fmt::Write;
 const COMMON: &[(&str, &[&str])] = &[
     ("Every day", &["doctor", "approval list", "case list", "disclosure list", "billing import"]),
     ("Every month", &["billing close", "billing reconcile", "billing invoices", "backup verify"]),
-    ("Every year", &["tld export", "tld plan", "tld apply", "keys rotate", "user list"]),
+    ("Every year", &["tld export", "tld plan", "tld apply", "keys rotate", "backup verify", "user list"]),
     ("On request", &["registrar onboard", "user invite", "domain show", "domain restore", "tld reserve"]),
     ("In an emergency", &["status", "zone status", "registrar freeze"]),
     ("Setup", &["init", "cluster", "drill", "move", "epp"]),

@@ -73,7 +73,7 @@ impl ExportArgs {
         let Some(public_key) = report.recovery_key.clone() else {
             return CommandOutput::new(
                 &report,
-                text + "It has no recovery key, and doesn't replace that file.",
+                text + "It has no recovery key, so keep the file that has one.",
             );
         };
         let _ = writeln!(
