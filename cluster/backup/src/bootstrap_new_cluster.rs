@@ -155,13 +155,15 @@ impl RestoreTarget {
         commands.execute(Command::RestoreHold(RestoreHold { is_on: true }))?;
 
         // The state may be from before this key replaced a stolen one. The rule refuses a key that the state knows.
-        if let Some(key) = available.recovery_key {
+        let latest = loss.as_ref().and_then(|loss| loss.recovery_key);
+        if let Some(key) = available.recovery_key.or(available.offered_key.filter(|key| Some(*key) == latest))
+        {
             let set = RecoveryKeySet::next(&store.view(), key)?;
             commands.run(commands.by.clone(), Command::RecoveryKeySet(set))?;
         }
 
         if let Some(loss) = loss.as_mut().filter(|_| repeats_revocations) {
-            ensure_latest_recovery_key(&store.view(), loss.recovery_key)?;
+            ensure_latest_recovery_key(&store.view(), latest)?;
             commands.replace_retired_key(loss, &mut keys)?;
             commands.repeat_all(loss, &keys)?;
         }

@@ -1,11 +1,12 @@
 //! Bootstraps a new cluster from a backup and the archived log.
 
 use crate::{
-    AvailableKeys, BackupCatalog, BackupError, BackupManifest, ClusterMarker, RestoredCluster,
+    AvailableKeys, BackupCatalog, BackupError, BackupManifest, ClusterMarker, RestoredCluster, TakenBack,
     bootstrap_new_cluster::{Predecessor, RestoreTarget},
     fresh_identifiers::{self, Counters},
     log_archive::ArchiveReader,
-    read_state, restore_loss,
+    read_state,
+    restore_loss::{self, EventFiles},
 };
 use config::KeyFile;
 use raft::LoggedEntry;
@@ -147,19 +148,26 @@ pub(crate) async fn examine(
     }
 
     let mut latest = None;
-    for relative in fresh_identifiers::relatives(catalog, newest).await {
+    let mut relatives = fresh_identifiers::relatives(catalog, newest).await;
+    relatives.sort_by_key(|relative| relative.backups.first().map(|oldest| oldest.index));
+    for relative in relatives {
         let counters = Counters::of_backups(&relative).await.unwrap_or_default();
         let until = counters.iter().map(|it| it.time).max().filter(|until| until.0 > restored.state_time);
-        latest = latest.max(until);
         seen.extend(counters);
         // A copy that was never released has sent no invoice.
         if until.is_some() && ClusterMarker::is_live(&relative.location).await.unwrap_or(true) {
+            if options.at.is_some() && Box::pin(add_successor(&relative, target, &mut loss)).await {
+                next_invoices.extend(loss.iter().flat_map(|loss| loss.next_invoices.clone()));
+                continue;
+            }
             unexamined.push(relative);
         }
+        latest = latest.max(until);
     }
     if let Some(latest) = latest {
         warnings.push(format!(
-            "Another cluster of this registry has backups up to {latest}. What changed there is not listed."
+            "Another cluster of this registry has backups up to {latest}. What changed there is not listed, and not \
+             repeated."
         ));
     }
 
@@ -179,6 +187,30 @@ pub(crate) async fn examine(
         loss,
         repeats_revocations: !options.skips_repetition,
     })
+}
+
+/// Adds to `loss` what the cluster of an earlier restore has changed. Returns whether all of that is known.
+async fn add_successor(
+    successor: &BackupCatalog,
+    target: &RestoreTarget,
+    loss: &mut Option<TakenBack>,
+) -> bool {
+    let after = loss.as_ref().map_or(target.store.applied(), |loss| loss.index);
+    let events = EventFiles { dir: target.staging.lost_events(), after };
+    let scratch = target.staging.scratch();
+    // Damage in another cluster's folder must not stop a restore.
+    let Ok(Some(mut found)) =
+        restore_loss::find_in_successor(successor, target.store.clone(), &scratch, events).await
+    else {
+        return false;
+    };
+
+    let is_complete = found.incomplete.is_none();
+    if let Some(earlier) = loss.take() {
+        found.add_predecessor(earlier);
+    }
+    *loss = Some(found);
+    is_complete
 }
 
 pub(crate) fn unknown_loss(reason: &str) -> BackupError {

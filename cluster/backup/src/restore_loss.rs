@@ -3,7 +3,7 @@
 
 use crate::{
     BackupCatalog, BackupError, fresh_identifiers::Counters, log_archive::ArchiveReader, lost_events,
-    recover_from_disk::copy, restore::replay, trial_restore::open_store,
+    read_state, recover_from_disk::copy, restore::replay, trial_restore::open_store,
 };
 use raft::LoggedEntry;
 use registry::{
@@ -11,14 +11,15 @@ use registry::{
     billing::InvoiceNumber,
     cluster::lost_changes::{self, LostChange, LostKind},
     crypto::recovery_key::{self, RecoveryKey},
+    engine::tables::JOURNAL,
     repository::skipped_numbers,
 };
 use std::{
-    collections::BTreeMap,
+    collections::{BTreeMap, BTreeSet},
     path::{Path, PathBuf},
     sync::Arc,
 };
-use storage::{Read, Store};
+use storage::{Read, StorageError, Store};
 use tokio::task::spawn_blocking;
 
 /// What the archive has after the restored moment.
@@ -47,6 +48,26 @@ impl TakenBack {
     pub fn has_writes(&self) -> bool {
         !self.changes.is_empty() || !self.events.is_empty()
     }
+
+    /// Adds what an earlier cluster has lost. Where both have changed an object, the successor's change counts.
+    pub(crate) fn add_predecessor(&mut self, earlier: TakenBack) {
+        let mut changes = earlier.changes;
+        let known = BTreeSet::from_iter(self.changes.iter().map(|(change, _)| (change.kind, &change.object)));
+        changes.retain(|(change, _)| !known.contains(&(change.kind, &change.object)));
+        changes.append(&mut self.changes);
+        changes.sort_by_key(|(change, _)| change.kind);
+        self.changes = changes;
+
+        for (kind, count) in earlier.unlisted {
+            // Both count what they have in common.
+            let total = self.unlisted.entry(kind).or_default();
+            *total = count.max(*total);
+        }
+        for (registrar, count) in earlier.events {
+            *self.events.entry(registrar).or_default() += count;
+        }
+        self.incomplete = earlier.incomplete.or(self.incomplete.take());
+    }
 }
 
 /// Whether a lost change was repeated in the restored state.
@@ -74,40 +95,89 @@ pub(crate) async fn find(
     let shared = states.clone();
     spawn_blocking(move || shared.fill_copy()).await??;
 
-    let mut reader = ArchiveReader::open(catalog, states.restored.applied() + 1).await?;
-    let mut of_commands = Vec::new();
-    let incomplete = loop {
-        let entries = match reader.read().await {
-            Err(damage @ BackupError::Damaged { .. }) => break Some(damage.to_string()),
-            read => read?,
-        };
-        if entries.is_empty() {
-            break None;
-        }
-        let shared = states.clone();
-        let replaying = spawn_blocking(move || {
-            let mut found = Vec::new();
-            let replayed = shared.replay(&entries, &mut found);
-            (found, replayed)
-        });
-        let (found, replayed) = replaying.await?;
-        of_commands.extend(found);
-        // An entry that can't be applied may be the reason for this restore.
-        if let Err(error) = replayed {
-            break Some(error.to_string());
-        }
-    };
+    let index = states.restored.applied();
+    let reader = ArchiveReader::open(catalog, index + 1).await?;
+    states.examine(reader, EventFiles { dir: events_dir, after: index }).await
+}
 
-    spawn_blocking(move || states.compare(of_commands, incomplete, &events_dir)).await?
+/// Like [`find`], for the cluster of an earlier restore or recovery. `None` if it began with a state before `restored`:
+/// a comparison would take all that it never had for removed.
+///
+/// # Errors
+/// Its oldest backup can't be loaded, or there is no room for it.
+pub(crate) async fn find_in_successor(
+    catalog: &BackupCatalog,
+    restored: Arc<Store>,
+    scratch: &Path,
+    events: EventFiles,
+) -> Result<Option<TakenBack>, BackupError> {
+    let catalog = &catalog.follow(None).await?;
+    let Some(oldest) = catalog.backups.first() else { return Ok(None) };
+    let dir = tempfile::tempdir_in(scratch).map_err(BackupError::state)?;
+    let states = Arc::new(States { lost: open_store(dir.path())?, restored });
+    read_state::into_store(&catalog.location, oldest, &states.lost).await?;
+    if oldest.index <= states.restored.applied() || !states.lost_continues_restored()? {
+        return Ok(None);
+    }
+
+    let reader = ArchiveReader::after(catalog, oldest).await?;
+    let (found, _) = states.examine(reader, events).await?;
+    Ok(Some(found))
+}
+
+/// Where the registrars' lost events go.
+pub(crate) struct EventFiles {
+    pub(crate) dir: PathBuf,
+    /// The last entry whose events are not lost, or are written already.
+    pub(crate) after: u64,
 }
 
 struct States {
     restored: Arc<Store>,
-    /// Begins as a copy, and gets the rest of the log.
+    /// Begins as a copy or as a successor's backup, and gets the rest of the log.
     lost: Arc<Store>,
 }
 
 impl States {
+    async fn examine(
+        self: Arc<States>,
+        mut reader: ArchiveReader<'_>,
+        events: EventFiles,
+    ) -> Result<(TakenBack, Counters), BackupError> {
+        let mut of_commands = Vec::new();
+        let incomplete = loop {
+            let entries = match reader.read().await {
+                Err(damage @ BackupError::Damaged { .. }) => break Some(damage.to_string()),
+                read => read?,
+            };
+            if entries.is_empty() {
+                break None;
+            }
+            let shared = self.clone();
+            let replaying = spawn_blocking(move || {
+                let mut found = Vec::new();
+                let replayed = shared.replay(&entries, &mut found);
+                (found, replayed)
+            });
+            let (found, replayed) = replaying.await?;
+            of_commands.extend(found);
+            // An entry that can't be applied may be the reason for this restore.
+            if let Err(error) = replayed {
+                break Some(error.to_string());
+            }
+        };
+
+        spawn_blocking(move || self.compare(of_commands, incomplete, &events)).await?
+    }
+
+    /// A row has an svTRID and a time, so only a journal that continues another has that one's last row.
+    fn lost_continues_restored(&self) -> Result<bool, StorageError> {
+        let restored = self.restored.view();
+        let Some(last) = restored.range_rev(&JOURNAL, ..).next() else { return Ok(false) };
+        let (key, row) = last?;
+        Ok(self.lost.view().get(&JOURNAL, &key)? == Some(row))
+    }
+
     fn fill_copy(&self) -> Result<(), BackupError> {
         raft::flush_store(&self.restored)?;
         if let Err(error) = copy(&self.restored, &self.lost) {
@@ -141,7 +211,7 @@ impl States {
         &self,
         of_commands: Vec<LostChange>,
         incomplete: Option<String>,
-        events_dir: &Path,
+        events: &EventFiles,
     ) -> Result<(TakenBack, Counters), BackupError> {
         let restored = self.restored.view();
         let lost = self.lost.view();
@@ -156,7 +226,7 @@ impl States {
             unlisted: changes.unlisted,
             next_invoices: skipped_numbers::next_invoices(&lost)?,
             recovery_key: recovery_key::current(&lost)?,
-            events: lost_events::write(&lost, restored.header().index, events_dir)?,
+            events: lost_events::write(&lost, events.after, &events.dir)?,
         };
         Ok((loss, end))
     }

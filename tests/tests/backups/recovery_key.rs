@@ -38,9 +38,14 @@ fn the_file_of_the_first_day_restores_and_imports_a_later_key() {
     assert!(!fs::read(saved).unwrap().windows(16).any(|bytes| secret.starts_with(bytes)));
     deployment.run(&format!("{ADMIN} backup create"));
 
+    // A running leader could repair the file before it is verified.
+    deployment.stop(1);
     fs::write(saved, [0; 112]).unwrap();
-    let output = deployment.fail("namingo-admin backup verify --from data/backup");
-    assert!(output.contains("DAMAGED: the sealing key of epoch 2"), "{output}");
+    for option in ["", "--keys recovery.keys"] {
+        let output = deployment.fail(&format!("namingo-admin backup verify --from data/backup {option}"));
+        assert!(output.contains("DAMAGED: the sealing key of epoch 2"), "{output}");
+    }
+    deployment.run("namingo-node run --config cluster.toml --id 1");
     deployment.run(&format!("{ADMIN} backup create"));
     deployment.run("namingo-admin backup verify --from data/backup --keys recovery.keys");
 
@@ -67,8 +72,10 @@ fn a_rotation_needs_the_location_and_going_back_keeps_a_stolen_key_out() {
     let before = calendar::now();
 
     let exported = deployment.json(&format!("{ADMIN} keys export --new-recovery-key new.keys"));
-    deployment.run(&format!("{ADMIN} keys rotate && {ADMIN} keys retire 2 --now && {ADMIN} backup create"));
     let verify = "namingo-admin backup verify --from data/backup --keys";
+    let output = deployment.fail(&format!("{ADMIN} backup create && {verify} recovery.keys"));
+    assert!(output.contains("was replaced; use the file with the key"), "{output}");
+    deployment.run(&format!("{ADMIN} keys rotate && {ADMIN} keys retire 2 --now && {ADMIN} backup create"));
     let output = deployment.fail(&format!("{verify} recovery.keys"));
     assert!(output.contains("NOT VERIFIED: the sealing key of epoch 3"), "{output}");
     deployment.run(&format!("{verify} new.keys"));
@@ -84,4 +91,29 @@ fn a_rotation_needs_the_location_and_going_back_keeps_a_stolen_key_out() {
     assert_eq!(keys["recovery_key"], exported["recovery_key"]);
     assert_eq!(keys["current"], 3, "{keys}");
     assert_ne!(keys["epochs"][1]["stage"], "active", "{keys}");
+}
+
+#[test]
+fn going_back_before_an_earlier_restore_repeats_the_protections_of_its_cluster() {
+    let mut deployment = Deployment::bootstrap_single_voter();
+    deployment.run(&format!("{ADMIN} user add ada --role administrator && {ADMIN} backup create"));
+    let before = calendar::now();
+    deployment.stop(1);
+    deployment.run("rm -r data/cluster");
+    let output = deployment.run(&format!("{RESTORE} --keys recovery.keys --config cluster.toml"));
+    deployment.start_printed(&output);
+    deployment.run(&format!("{ADMIN} restore-hold resume && {ADMIN} backup create"));
+    assert!(deployment.run(&format!("{ADMIN} user list")).contains("ada"));
+    deployment.run(&format!("{ADMIN} user remove ada"));
+    deployment.run(&format!("{ADMIN} keys export --new-recovery-key new.keys"));
+    deployment.stop(2);
+    deployment.run("rm -r data/cluster");
+
+    let restore = format!("{RESTORE} --config cluster.toml --at {before} --keys");
+    let output = deployment.fail(&format!("{restore} recovery.keys"));
+    assert!(output.contains("the recovery key was replaced later"), "{output}");
+    let output = deployment.run(&format!("{restore} new.keys"));
+    assert!(!output.contains("Another cluster"), "{output}");
+    deployment.start_printed(&output);
+    assert!(!deployment.run(&format!("{ADMIN} user list")).contains("ada"), "{output}");
 }

@@ -29,11 +29,13 @@ pub struct AvailableKeys {
     recovered: Vec<RecoveredKey>,
     /// The file's recovery key, if the cluster has used it.
     pub(crate) recovery_key: Option<RecoveryKey>,
+    /// The file's recovery key in any case.
+    pub(crate) offered_key: Option<RecoveryKey>,
 }
 
 impl From<SealingKeys> for AvailableKeys {
     fn from(exported: SealingKeys) -> AvailableKeys {
-        AvailableKeys { exported, recovered: Vec::new(), recovery_key: None }
+        AvailableKeys { exported, recovered: Vec::new(), recovery_key: None, offered_key: None }
     }
 }
 
@@ -45,6 +47,7 @@ impl AvailableKeys {
     pub async fn recover(file: KeyFile, location: &BackupLocation) -> Result<AvailableKeys, BackupError> {
         let mut available = AvailableKeys::from(file.keys);
         let Some(pair) = file.recovery_key else { return Ok(available) };
+        available.offered_key = Some(pair.public);
         for saved in saved::read(location, Some(pair.public)).await? {
             if let Some(secret) = pair.decrypt_key(saved.epoch, &saved.encrypted) {
                 available.recovered.push(RecoveredKey { epoch: saved.epoch, secret });
