@@ -363,6 +363,7 @@ impl BackupService {
         is_requested: bool,
     ) -> Result<BackupManifest, BackupError> {
         self.write_marker(location, is_requested).await?;
+        let was_mounted = self.has_lost_files(location).await == Ok(false);
         let store = self.cluster.store();
 
         // A new cluster registers its first key just after it is ready. A restore finds earlier restores by a backup's keys.
@@ -379,8 +380,8 @@ impl BackupService {
         LogArchiver::prepare_backup(location, &self.log).await?;
         let created = backup::create(location, subject).await?;
         tracing::info!(index = created.index, octets = created.bytes(), %location, "a backup was made");
-        // What is written below an absent mount disappears once that comes.
-        if self.has_lost_files(location).await == Ok(false) {
+        // What is written below an absent mount disappears once that comes, which may be right now.
+        if was_mounted && self.has_lost_files(location).await == Ok(false) {
             self.seen.change(|known| known.add(std::slice::from_ref(&created))).await;
         }
         Ok(created)
