@@ -106,10 +106,6 @@ fn each_of_the_fourteen_malformed_frames_is_2001() {
 const NOT_SHOWN: &[(&str, &str)] = &[
     ("program_cannot_approve", "only staff approve"),
     ("own_removal", "EPP has no command for users"),
-    (
-        "unsafe_rename",
-        "it needs a registry lock or a setting, which EPP can't make; the rules' `cases::hijacks` show it",
-    ),
     ("suspended_by_other", "EPP has no command for users"),
     ("own_suspension", "EPP has no command for users"),
     ("only_owner", "EPP has no command for users"),

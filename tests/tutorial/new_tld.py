@@ -17,7 +17,7 @@ class NewTld(Player):
     def server(self) -> None:
         self.begin(1)
         self.values["12345 13 2 DIGEST"] = self.world.host_domain("first.example")
-        self.play(ONE_SERVER, *FIRST_DAY, "Protect the domains", "Register a name")
+        self.play(ONE_SERVER, *FIRST_DAY, "Register a name")
         self.store_secrets()
         self.assert_working("server")
 

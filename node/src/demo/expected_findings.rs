@@ -56,10 +56,7 @@ fn of_zones(repository: &str) -> Vec<(FindingStatus, String)> {
 }
 
 fn of_registrars() -> Vec<(FindingStatus, String)> {
-    let mut all = vec![(
-        Warning,
-        "One staff user alone, or another registrar's rename of a host, can redirect".to_owned(),
-    )];
+    let mut all = Vec::new();
     for (handle, _) in REGISTRARS {
         all.push((Failure, format!("{handle} has no account in EUR,")));
         all.push((Warning, format!("{handle} has never logged in.")));

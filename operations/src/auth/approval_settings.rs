@@ -16,9 +16,8 @@ pub struct ShowApprovalSettings {}
 
 impl Query for ShowApprovalSettings {
     async fn run(self, context: &Context) -> Result<ApprovalSettingsView, ApiError> {
-        let ApprovalSettings { registrar_access, payments, delegations } =
-            approval::settings(&context.view().await?)?;
-        Ok(ApprovalSettingsView { registrar_access, payments, delegations })
+        let ApprovalSettings { registrar_access, payments, .. } = approval::settings(&context.view().await?)?;
+        Ok(ApprovalSettingsView { registrar_access, payments })
     }
 }
 
@@ -28,9 +27,6 @@ pub struct ApprovalSettingsView {
     pub registrar_access: bool,
     /// Whether payments, bank statements and higher credit limits count towards the approval threshold.
     pub payments: bool,
-    /// Whether a case's redirect of any domain needs a second user, and renames of shared hosts are limited.
-    #[serde(default)]
-    pub delegations: bool,
 }
 
 /// Turns optional parts of four-eyes approval on or off. Turning one off needs approval.
@@ -44,20 +40,15 @@ pub struct SetApprovalSettings {
     /// Whether payments, bank statements and higher credit limits count towards the approval threshold
     #[arg(long, value_name = "true|false")]
     pub payments: Option<bool>,
-    /// Whether a case's redirect of any domain needs a second user, and a host that other registrars' domains use can be
-    /// renamed only below its registrar's own domains or .invalid
-    #[serde(skip_serializing_if = "Option::is_none")]
-    #[arg(long, value_name = "true|false")]
-    pub delegations: Option<bool>,
 }
 
 impl Mutation for SetApprovalSettings {
     async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
-        let SetApprovalSettings { registrar_access, payments, delegations } = self;
+        let SetApprovalSettings { registrar_access, payments } = self;
         Ok(Prepared::new(Command::ApprovalSettingsSet(ApprovalSettingsSet {
             registrar_access,
             payments,
-            delegations,
+            delegations: None,
         })))
     }
 }

@@ -57,7 +57,6 @@ checks! {
     CardPayments "card-payments" "services" "No node has a lasting refusal from Stripe.",
     Administrators "administrators" "users" "At least two administrators can sign in.",
     Approval "approval" "users" "Staff need a second user to act as a registrar.",
-    Redirects "redirects" "users" "Staff need a second user to redirect a domain.",
     Programs "programs" "users" "No shared Unix user has more rights than a program needs.",
     ProgramKeys "program-keys" "users" "No program's account can request changes that need approval.",
     MassChanges "mass-changes" "users" "No alarm for mass changes is open.",

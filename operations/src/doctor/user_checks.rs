@@ -2,7 +2,7 @@
 
 use super::{
     DoctorCheck::{
-        Account, Administrators, Approval, Credentials, Login, PasswordOnly, ProgramKeys, Programs, Redirects,
+        Account, Administrators, Approval, Credentials, Login, PasswordOnly, ProgramKeys, Programs,
     },
     DoctorFinding, Observations, growth_checks, incident_checks,
 };
@@ -25,7 +25,6 @@ const SHARED_UNIX_USERS: [&str; 6] = ["nobody", "daemon", "mail", "postfix", "De
 pub(super) fn check(view: &View, seen: &Observations) -> Result<Vec<DoctorFinding>, ApiError> {
     let mut found = Vec::from_iter(administrators(view)?);
     found.extend(approval(view)?);
-    found.extend(redirects(view)?);
     found.extend(programs(view)?);
     found.extend(program_keys(view)?);
     found.extend(incident_checks::check(view)?);
@@ -93,16 +92,6 @@ fn approval(view: &View) -> Result<Option<DoctorFinding>, StorageError> {
         "One staff user alone can make a registrar's API token, password or user, and then act as it.";
     let command = "namingo-admin approval settings --registrar-access true";
     Ok(Some(Approval.warning("", message).with_command(command)))
-}
-
-fn redirects(view: &View) -> Result<Option<DoctorFinding>, StorageError> {
-    if auth::approval::settings(view)?.delegations {
-        return Ok(None);
-    }
-
-    let message = "One staff user alone, or another registrar's rename of a host, can redirect a domain.";
-    let command = "namingo-admin approval settings --delegations true";
-    Ok(Some(Redirects.warning("", message).with_command(command)))
 }
 
 fn programs(view: &View) -> Result<Vec<DoctorFinding>, StorageError> {

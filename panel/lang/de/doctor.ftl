@@ -53,7 +53,6 @@ doctor-check-mail = Mailserver
 doctor-check-card-payments = Kartenzahlungen
 doctor-check-administrators = Zwei Administratoren
 doctor-check-approval = Freigabe für Zugangsdaten der Registrare
-doctor-check-redirects = Freigabe von Umleitungen
 doctor-check-programs = Konten von Programmen
 doctor-check-program-keys = Schlüssel von Programmen
 doctor-check-mass-changes = Alarme bei Massenänderungen

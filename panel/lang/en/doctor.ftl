@@ -53,7 +53,6 @@ doctor-check-mail = Mail server
 doctor-check-card-payments = Card payments
 doctor-check-administrators = Two administrators
 doctor-check-approval = Approval of registrars’ credentials
-doctor-check-redirects = Approval of redirects
 doctor-check-programs = Accounts of programs
 doctor-check-program-keys = Keys of programs
 doctor-check-mass-changes = Alarms for mass changes

@@ -53,7 +53,6 @@ doctor-check-mail = Serveur de messagerie
 doctor-check-card-payments = Paiements par carte
 doctor-check-administrators = Deux administrateurs
 doctor-check-approval = Approbation des accès des bureaux
-doctor-check-redirects = Validation des redirections
 doctor-check-programs = Comptes de programmes
 doctor-check-program-keys = Clés des programmes
 doctor-check-mass-changes = Alertes de modifications massives

@@ -53,7 +53,6 @@ doctor-check-mail = Mailserver
 doctor-check-card-payments = Kaartbetalingen
 doctor-check-administrators = Twee beheerders
 doctor-check-approval = Goedkeuring van toegang van registrars
-doctor-check-redirects = Goedkeuring van omleidingen
 doctor-check-programs = Accounts van programma’s
 doctor-check-program-keys = Sleutels van programma’s
 doctor-check-mass-changes = Alarmen voor massale wijzigingen

@@ -278,6 +278,9 @@ features! {
     TldDeletionSaysToWait = 9, "If only its published zone keeps a TLD from being deleted, the refusal says to wait.";
 
     SafeDefaults = 10, "A raise replaces the former defaults that staff don't keep, and ends the notes about the upgrade.";
+    RedirectsGuarded = 10,
+        "A change by staff needs approval if it redirects any domain. A registrar can rename a host that another one's domain \
+         uses only below its own domains or `.invalid`.";
     RecoveryKeys = 10, "A registry can have a recovery key, and `doctor` asks for one.";
     WiderPauses = 10,
         "A pause also moves the deadlines of contacts, of requests for registry locks and of referrals. An outage extends \

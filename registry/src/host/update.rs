@@ -170,7 +170,7 @@ fn is_safe_from_strangers(
 fn is_protected(ctx: &RuleContext<'_>, id: HostId, sponsor: RegistrarId) -> Result<bool, RuleError> {
     // This also runs the overdue tasks of those domains.
     let is_shared = linking_sponsors(ctx, &DOMAIN_HOST, id)?.iter().any(|other| *other != sponsor);
-    if is_shared && approval::settings(ctx)?.delegations {
+    if is_shared && approval::guards_all_delegations(ctx)? {
         return Ok(true);
     }
 

@@ -243,11 +243,10 @@ fn the_finding_about_a_shared_unix_user_goes_with_its_remedies() {
 }
 
 #[test]
-fn the_findings_about_hijacks_go_with_their_remedies() {
+fn the_finding_about_a_password_alone_goes_with_its_remedy() {
     let registry = TestCluster::start(1, 0);
-    apply_remedy(&registry, "warning redirects: can redirect a domain", &[]);
     for registrar in ["alpha", "beta", "gamma"] {
         apply_remedy(&registry, &format!("warning password-only:{registrar}"), &[("NETWORK", "127.0.0.0/8")]);
     }
-    expect(&registry, &["ok redirects", "ok password-only"]);
+    expect(&registry, &["ok password-only"]);
 }

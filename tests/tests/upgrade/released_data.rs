@@ -162,6 +162,9 @@ const QUERIES: &str = "
 const RENAMED: [(&str, &str); 3] =
     [("money check", "billing reconcile"), ("money ", "billing "), ("person list", "user list")];
 
+/// The fields of earlier answers that the changelog has removed, each after its question.
+const REMOVED: [&str; 1] = ["approval settings.delegations"];
+
 fn lines(text: &str) -> impl Iterator<Item = &str> {
     text.lines().map(str::trim).filter(|line| !line.is_empty())
 }
@@ -182,8 +185,12 @@ pub fn assert_contains(new: &Value, old: &Value, path: &str) {
     match (new, old) {
         (Value::Object(new), Value::Object(old)) => {
             for (key, value) in old {
+                let field = format!("{path}.{key}");
+                if REMOVED.iter().any(|removed| field.ends_with(removed)) {
+                    continue;
+                }
                 let found = new.get(key).unwrap_or_else(|| panic!("{path}: {key} is missing"));
-                assert_contains(found, value, &format!("{path}.{key}"));
+                assert_contains(found, value, &field);
             }
         }
         // A raise gives administrators the permissions that came with its levels.
@@ -341,7 +348,7 @@ const COMMANDS: &str = r#"
     tld apply DIR/letter.toml --plan PLAN --reason opening
     domain create asked.letter --registrar alpha --registrant demo-holder
     disclosure enter asked.letter --arrived 2027-01-10 --kind authority --ground crime --fields name --person Police --why fraud
-    approval settings --registrar-access true --payments true --delegations true
+    approval settings --registrar-access true --payments true
     keys rotate
 "#;
 

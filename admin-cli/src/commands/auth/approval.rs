@@ -75,10 +75,8 @@ async fn settings(client: &Client, request: &SetApprovalSettings) -> Result<Comm
         client.call(request).await?;
     }
     let now = client.call(&ShowApprovalSettings {}).await?;
-    let fields = KeyValues::default()
-        .with("registrar access", &now.registrar_access)
-        .with("payments", &now.payments)
-        .with("delegations", &now.delegations);
+    let fields =
+        KeyValues::default().with("registrar access", &now.registrar_access).with("payments", &now.payments);
     CommandOutput::new(&now, fields.text())
 }
 

@@ -20,7 +20,6 @@ form! {
     struct SettingsForm(ctx, stored: ApprovalSettings) {
         registrar_access: Switch = "approval-registrar-access" => values(stored.registrar_access.then_some("yes")),
         payments: Switch = "approval-payments" => values(stored.payments.then_some("yes")),
-        delegations: Switch = "approval-delegations" => values(stored.delegations.then_some("yes")),
     }
 }
 
@@ -40,11 +39,10 @@ pub async fn submit(mut ctx: RequestContext) -> PageResult {
         return forms::edit::unchanged(&ctx, form);
     }
 
-    let SettingsForm { registrar_access, payments, delegations } = SettingsForm::parse(&ctx)?;
+    let SettingsForm { registrar_access, payments } = SettingsForm::parse(&ctx)?;
     let request = SetApprovalSettings {
         registrar_access: registrar_access.map(|checked| checked.is_some()),
         payments: payments.map(|checked| checked.is_some()),
-        delegations: delegations.map(|checked| checked.is_some()),
     };
     let dialog = Dialog::new(ctx.t("approval-settings"), ctx.t("save"), PATH);
     preview::propose(&ctx, with_reason(&ctx, request), dialog, Some(form)).await

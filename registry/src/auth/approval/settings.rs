@@ -16,8 +16,7 @@ pub struct ApprovalSettings {
     pub registrar_access: bool,
     /// Payments, bank statements and higher credit limits count towards the approval threshold.
     pub payments: bool,
-    /// A change by staff of any domain's delegation needs approval, and no registrar can rename a host that other
-    /// registrars' domains use to a name that a stranger could register.
+    /// Only counts below feature level 10, which guards every domain.
     #[serde(with = "storage::Since::<9>")]
     pub delegations: bool,
 }
@@ -28,11 +27,18 @@ pub fn settings(db: &impl Read) -> Result<ApprovalSettings, StorageError> {
     Ok(db.get(&APPROVAL_SETTINGS, &0)?.unwrap_or_default())
 }
 
+/// Whether domains without a registry lock are guarded too: a redirect by staff needs approval, and no registrar can rename
+/// a host of another one's domain to a name that a stranger could register.
+pub(crate) fn guards_all_delegations(db: &impl Read) -> Result<bool, StorageError> {
+    Ok(Feature::RedirectsGuarded.is_on(db)? || settings(db)?.delegations)
+}
+
 /// Turns settings on or off; `None` leaves one as it is.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ApprovalSettingsSet {
     pub registrar_access: Option<bool>,
     pub payments: Option<bool>,
+    /// Only 0.9.0 offered it. Its log entries and its requests for approval have it.
     #[serde(with = "storage::Since::<9>")]
     pub delegations: Option<bool>,
 }

@@ -4,7 +4,7 @@
 
 use super::{
     declarations::{ApprovalNeed, ApprovalQuery, exceeds_any_threshold},
-    settings, unapproved_daily_totals,
+    guards_all_delegations, unapproved_daily_totals,
 };
 use crate::{
     Actor, Command, Feature, Refusal, RuleError, Timestamp,
@@ -75,14 +75,14 @@ impl ApprovalCheck {
     }
 }
 
-/// Whether the command has changed the delegation or the holder of a domain with a registry lock, or of any domain if
-/// the settings say so. Commands that change a host or a contact, and those that end a lock, are critical by themselves.
+/// Whether the command has changed the delegation or the holder of a guarded domain. Commands that change a host or a
+/// contact, and those that end a lock, are critical by themselves.
 fn redirects_protected_domain(ctx: &RuleContext<'_>) -> Result<bool, StorageError> {
     let changed = changes::of_rows(&ctx.events);
     if changed.is_empty() || !Feature::LockGuardsByEffect.is_on(ctx)? {
         return Ok(false);
     }
-    if settings(ctx)?.delegations {
+    if guards_all_delegations(ctx)? {
         return Ok(true);
     }
 

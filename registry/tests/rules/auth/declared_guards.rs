@@ -154,7 +154,7 @@ fn guarded(view: &View, at: Timestamp) -> Option<PreviewDraft> {
 
 pub(super) fn strictest_settings(view: &View, level: u8) -> Vec<Command> {
     let mut steps = vec![set_approval(Some(true), Some(true))];
-    steps.extend((level >= 9).then(|| guard_delegations(true)));
+    steps.extend((level == 9).then(|| guard_delegations(true)));
     if let Some(old) = view.get(&SELLER, &0).unwrap().filter(|old| !old.approval_threshold.0.is_empty()) {
         steps.push(set_seller(Seller { approval_threshold: Default::default(), ..old }));
     }

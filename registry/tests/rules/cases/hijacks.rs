@@ -85,26 +85,28 @@ pub(super) fn rename_away(host: &str, to: &str) -> Command {
 }
 
 #[test]
-fn a_case_redirects_a_locked_domain_only_with_approval_but_holds_it_at_once() {
-    let fixture = registry_at(NEWEST);
-    let own = fixture.stored_domain(LOCKED).hosts;
-    fixture.done(&staff("ada"), case_with(UNLOCKED, redirect("ns.sinkhole.net")));
-    let Reply::CaseOpened { number } = fixture.done(&staff("ada"), case_with(LOCKED, Measure::Hold)) else {
-        panic!("no case was opened")
-    };
+fn a_case_redirects_a_domain_only_with_approval_but_holds_it_at_once() {
+    for domain in [LOCKED, UNLOCKED] {
+        let fixture = registry_at(NEWEST);
+        let own = fixture.stored_domain(domain).hosts;
+        let hold = case_with(domain, Measure::Hold);
+        let Reply::CaseOpened { number } = fixture.done(&staff("ada"), hold) else {
+            panic!("no case was opened")
+        };
 
-    let lift = act(number, CaseAction::Lift { kind: MeasureKind::Redirect, names: Vec::new() });
-    for end in [lift, close(number)] {
-        approve(&fixture, measure(number, redirect("ns.sinkhole.net")));
-        assert_ne!(fixture.stored_domain(LOCKED).hosts, own);
-        approve(&fixture, end);
-        assert_eq!(fixture.stored_domain(LOCKED).hosts, own);
+        let lift = act(number, CaseAction::Lift { kind: MeasureKind::Redirect, names: Vec::new() });
+        for end in [lift, close(number)] {
+            approve(&fixture, measure(number, redirect("ns.sinkhole.net")));
+            assert_ne!(fixture.stored_domain(domain).hosts, own);
+            approve(&fixture, end);
+            assert_eq!(fixture.stored_domain(domain).hosts, own);
+        }
+
+        // Root needs no approval, and neither does a user without colleagues.
+        fixture.done(&operator().with_reason("an order"), case_with(domain, redirect("ns.court.net")));
+        fixture.operate(crate::auth::users::remove_user("bob"));
+        fixture.done(&staff("ada"), case_with(domain, redirect("ns.sinkhole.net")));
     }
-
-    // Root needs no approval, and neither does a user without colleagues.
-    fixture.done(&operator().with_reason("an order"), case_with(LOCKED, redirect("ns.court.net")));
-    fixture.operate(crate::auth::users::remove_user("bob"));
-    fixture.done(&staff("ada"), case_with(LOCKED, redirect("ns.sinkhole.net")));
 }
 
 #[test]
@@ -176,21 +178,50 @@ fn whoever_replaces_the_lock_contacts_knows_them() {
     assert_eq!(["olga", "ada", "bob"].map(|user| known_locks(&fixture, user).len()), [0, 1, 0]);
 }
 
-#[test]
-fn the_setting_protects_domains_without_a_lock() {
-    let fixture = registry_at(NEWEST);
+fn without_locks(level: u8) -> Fixture {
+    let fixture = registry_at(level);
     fixture.done(&operator().with_reason("test"), lock_act(LOCKED, LockAction::End));
-    fixture.done(&staff("ada"), guard_delegations(true));
+    fixture
+}
 
-    let rename = || rename_away(SHARED_HOST, "ns.unregistered.net");
-    assert!(fixture.refused(&BETA, rename()).to_string().contains("sacrificial.invalid (RFC 9874)"));
+#[track_caller]
+fn assert_guarded(fixture: &Fixture) {
+    let rename = rename_away(SHARED_HOST, "ns.unregistered.net");
+    assert!(fixture.refused(&BETA, rename).to_string().contains("sacrificial.invalid (RFC 9874)"));
+    let redirect = case_with(UNLOCKED, redirect("ns.sinkhole.net"));
+    assert_eq!(fixture.refused(&staff("ada"), redirect), Refusal::ApprovalRequired);
+}
+
+#[test]
+fn a_new_registry_guards_domains_without_a_lock() {
+    let fixture = without_locks(NEWEST);
+    assert_guarded(&fixture);
+
     // Only its registrar's own domains use this one.
     fixture.done(&ALPHA, rename_away("ns1.a.example", "ns.elsewhere.net"));
-    fixture.done(&staff("ada"), case_with(UNLOCKED, Measure::Hold));
-    approve(&fixture, case_with(UNLOCKED, redirect("ns.sinkhole.net")));
+    fixture.done(&BETA, rename_away(SHARED_HOST, "ns1.sacrificial.invalid"));
+}
+
+#[test]
+fn the_raise_to_level_10_guards_them_for_good() {
+    let fixture = without_locks(9);
+    fixture.operate(raise_level(10));
+    assert_guarded(&fixture);
+
+    // As a request for approval from before the raise would.
+    fixture.operate(guard_delegations(false));
+    assert_guarded(&fixture);
+}
+
+#[test]
+fn at_level_9_a_setting_guards_them() {
+    let fixture = without_locks(9);
+    fixture.done(&staff("ada"), guard_delegations(true));
+    assert_guarded(&fixture);
 
     approve(&fixture, guard_delegations(false));
-    fixture.done(&BETA, rename());
+    fixture.done(&BETA, rename_away(SHARED_HOST, "ns.unregistered.net"));
+    fixture.done(&staff("ada"), case_with(UNLOCKED, redirect("ns.sinkhole.net")));
 }
 
 #[test]
