@@ -1,5 +1,5 @@
-//! The sections of mails that tell a registrant or a lock contact that a domain has changed, or a registrar that its
-//! credentials have.
+//! The sections of mails that tell a registrant, a lock contact or a registrar that a domain has changed, or a registrar
+//! that its credentials have.
 //!
 //! They name no new value, because a thief has chosen those.
 
@@ -28,8 +28,11 @@ pub(crate) fn sections(notices: &[&MailNotice], language: MailLanguage) -> Vec<T
         sections.push(TemplateSection { template: "domain-changed", args });
         sections.extend(is_bulk.then(|| plain("domain-changed-bulk")));
 
-        let is_lock_contact = matches!(notice.to, MailRecipient::Person { .. });
-        advice = Some(if is_lock_contact { "domain-changed-lock" } else { "domain-changed-registrant" });
+        advice = Some(match notice.to {
+            MailRecipient::Person { .. } => "domain-changed-lock",
+            MailRecipient::Registrar { .. } => "domain-changed-registrar",
+            _ => "domain-changed-registrant",
+        });
     }
     sections.extend(advice.map(plain));
     sections
@@ -39,7 +42,7 @@ pub(crate) fn sections(notices: &[&MailNotice], language: MailLanguage) -> Vec<T
 mod tests {
     use super::*;
     use crate::template::MailContent;
-    use registry::{ContactId, DomainName, domain::changes::DomainChange};
+    use registry::{ContactId, DomainName, RegistrarId, domain::changes::DomainChange};
 
     #[test]
     fn every_change_has_its_words_in_every_language() {
@@ -54,7 +57,11 @@ mod tests {
             until: None,
         };
         for language in ["en", "de", "fr", "nl"].map(MailLanguage::from_tag) {
-            for to in [MailRecipient::Person { document: 1 }, MailRecipient::Registrant { serial: 0 }] {
+            for to in [
+                MailRecipient::Person { document: 1 },
+                MailRecipient::Registrant { serial: 0 },
+                MailRecipient::Registrar { id: RegistrarId(1) },
+            ] {
                 let sections = sections(&[&notice(to)], language);
                 let (subject, text) =
                     MailContent { language, sections, link: None, registrar: None }.render();

@@ -23,6 +23,7 @@ words! {
         LockEnded = "lock-ended",
         /// Staff have confirmed other lock contacts.
         LockContacts = "lock-contacts",
+        LockBegan = "lock-began",
     }
 }
 

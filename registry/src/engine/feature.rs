@@ -281,6 +281,7 @@ features! {
     RedirectsGuarded = 10,
         "A change by staff needs approval if it redirects any domain. A registrar can rename a host that another one's domain \
          uses only below its own domains or `.invalid`.";
+    NewLockNotices = 10, "The registrant and the registrar get a mail when a registry lock begins.";
     RecoveryKeys = 10, "A registry can have a recovery key, and `doctor` asks for one.";
     WiderPauses = 10,
         "A pause also moves the deadlines of contacts, of requests for registry locks and of referrals. An outage extends \

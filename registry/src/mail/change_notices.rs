@@ -1,11 +1,11 @@
-//! Tells lock contacts and registrants that their domain has changed, so that they notice a hijack.
+//! Tells lock contacts, registrants and registrars that their domain has changed, so that they notice a hijack.
 //!
 //! It reads the events of a rule that has succeeded. So it covers every command, scheduled task and bulk job.
 
 use super::{
     MailNotice, MailNoticeKind, MailRecipient, has_room_for_message,
     recipient_quota::{is_waiting, note_bulk, send_once_per_bulk},
-    send_or_queue, to_requester,
+    registrar_notice, send_or_queue, to_requester,
 };
 use crate::{
     Actor, ContactId, DomainName, Feature, HostId, ObjectId,
@@ -212,7 +212,8 @@ fn for_registrant(
         | DomainChange::Registrar
         | DomainChange::Publication
         | DomainChange::LockEnded
-        | DomainChange::LockContacts => false,
+        | DomainChange::LockContacts
+        | DomainChange::LockBegan => false,
     };
     Ok(changes.iter().filter(is_wanted).collect())
 }
@@ -273,6 +274,29 @@ pub(crate) fn on_new_contact_data(
     }
     let Some(name) = first else { return Ok(()) };
     RegistrantNotice { id, contact: old.clone(), name, names, changes }.send(ctx)
+}
+
+/// Tells the registrar and the registrant that a registry lock has begun, whatever the policy says. One user of the
+/// registrar can request it and name himself as its contact, so nobody else need have known.
+pub(crate) fn on_new_lock(
+    ctx: &mut RuleContext<'_>,
+    name: &DomainName,
+    found: &Domain,
+) -> Result<(), StorageError> {
+    if !Feature::NewLockNotices.is_on(ctx)? {
+        return Ok(());
+    }
+
+    let changes = DomainChanges::from_iter([DomainChange::LockBegan]);
+    let kind = MailNoticeKind::DomainChanged { changes, is_bulk: false };
+    if let Some(notice) = registrar_notice(ctx, found.sponsor, kind)? {
+        // Past the quota, which a thief could use up. A registrar's requests for locks are limited.
+        to_requester(ctx, MailNotice { name: Some(name.clone()), names: 1, ..notice });
+    }
+
+    let Some(id) = found.registrant else { return Ok(()) };
+    let Some(contact) = ctx.get(&CONTACT, &id)? else { return Ok(()) };
+    RegistrantNotice { id, contact, name: name.clone(), names: 1, changes }.send(ctx)
 }
 
 fn is_registrant(db: &impl Read, id: ContactId, name: &DomainName) -> Result<bool, StorageError> {

@@ -158,7 +158,8 @@ pub enum MailNoticeKind {
     Freeze { is_lifted: bool },
     /// To a registrar: it has redirected or removed unusually many delegations.
     MassChange { since: Timestamp },
-    /// To a registrant or a lock contact: their domain has changed. If that `is_bulk`, they get no mail about its other domains.
+    /// To a registrant, a lock contact or a registrar: their domain has changed. If that `is_bulk`, they get no mail about its
+    /// other domains.
     DomainChanged { changes: DomainChanges, is_bulk: bool },
     /// To a registrar: one of its credentials was added, changed or removed.
     CredentialChanged { kind: registrar::CredentialKind, is_by_staff: bool },

@@ -13,7 +13,7 @@ use crate::{
         rule::{Rule, RuleContext},
         tables::LOCK_REQUEST_COUNT,
     },
-    mail::{self, MailNotice, MailNoticeKind, MailRecipient},
+    mail::{self, MailNotice, MailNoticeKind, MailRecipient, change_notices},
     types::time::{MINUTE_MS, day_of},
 };
 use serde::{Deserialize, Serialize};
@@ -246,6 +246,7 @@ fn carry_out(
     Ok(match request.change {
         LockChange::Lock => {
             (lock.since, lock.renews) = (Some(ctx.at), Some(fee::charge(ctx, name, found)?));
+            change_notices::on_new_lock(ctx, name, found)?;
             LockEvent::Locked
         }
         LockChange::Unlock { minutes } => {

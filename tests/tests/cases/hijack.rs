@@ -54,7 +54,9 @@ fn the_registrant_notices_a_hijack_and_staff_take_it_back() {
 
     hijack(&registry, &server);
     wait_in_zone(&registry, "test", "ns.thief.invalid", true);
-    wait_for_mails(&registry, &server, "holder.example", DOMAIN, 1);
+    // The registrant hears of the name server and of the lock, and the registrar of the lock.
+    wait_for_mails(&registry, &server, "holder.example", DOMAIN, 2);
+    wait_for_mails(&registry, &server, "ops@alpha.example", DOMAIN, 1);
 
     let history = admin_json(&registry, "journal --object ns.thief.invalid").to_string();
     let since = history.split('"').find(|text| text.len() == 24 && text.ends_with('Z')).expect(&history);

@@ -143,6 +143,56 @@ fn change_lock(fixture: &Fixture, domain: &str, change: NewLockChange) {
     fixture.done(&Actor::System, respond(fixture, domain, 0, true));
 }
 
+fn with_registrar_address(level: u8) -> Fixture {
+    let fixture = registry_at(level);
+    fixture.operate(edit_registrar("alpha", |it| it.email = Some(Some("ops@alpha.example".into()))));
+    fixture
+}
+
+#[test]
+fn the_registrar_and_the_registrant_hear_of_each_new_lock() {
+    let fixture = with_registrar_address(NEWEST);
+    let told = ["ops@alpha.example b.test 1 lock-began", "ada@example.com b.test 1 lock-began"];
+    let lock = || change_lock(&fixture, UNLOCKED, NewLockChange::Lock(people(1)));
+    assert_eq!(mails(&fixture, lock), told);
+
+    // A lock that is in force again is no news.
+    let unlock_and_remove = || {
+        change_lock(&fixture, UNLOCKED, NewLockChange::Unlock { minutes: 5 });
+        fixture.done(&registrar_user("olga"), lock_act(UNLOCKED, LockAction::Relock));
+        change_lock(&fixture, UNLOCKED, NewLockChange::Remove);
+    };
+    assert_eq!(mails(&fixture, unlock_and_remove), [""; 0]);
+
+    let confirm_by_staff = || {
+        fixture.done(&registrar_user("olga"), request_lock(UNLOCKED, NewLockChange::Lock(people(1))));
+        let waiting = registry_lock::by_name(&fixture.view(), &name(UNLOCKED)).unwrap().unwrap().request;
+        let confirm = lock_act(UNLOCKED, LockAction::Override { request: waiting.unwrap().number });
+        fixture.done(&staff("bob"), grant(request_as_ada(&fixture, confirm)));
+    };
+    assert_eq!(mails(&fixture, confirm_by_staff), told);
+}
+
+#[test]
+fn no_quota_delays_the_registrar_s_mail_about_a_lock() {
+    let fixture = with_registrar_address(NEWEST);
+    let sent = mails(&fixture, || {
+        for _ in 0..3 {
+            // This domain has no registrant.
+            change_lock(&fixture, "a.example", NewLockChange::Lock(people(1)));
+            change_lock(&fixture, "a.example", NewLockChange::Remove);
+        }
+    });
+    assert_eq!(sent, ["ops@alpha.example a.example 1 lock-began"; 3]);
+}
+
+#[test]
+fn nobody_hears_of_a_new_lock_at_level_9() {
+    let fixture = with_registrar_address(9);
+    let lock = || change_lock(&fixture, UNLOCKED, NewLockChange::Lock(people(1)));
+    assert_eq!(mails(&fixture, lock), [""; 0]);
+}
+
 #[test]
 fn a_registrar_can_not_flood_the_contacts_that_it_has_named() {
     let fixture = registry_at(NEWEST);
