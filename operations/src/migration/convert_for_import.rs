@@ -141,7 +141,7 @@ impl Importer {
         let text = text.map_or("", String::as_str);
         // Most objects have none. Nothing is hashed then, and a salt would cost a system call.
         let salt = if text.is_empty() { [0; SALT_LEN] } else { random()? };
-        Ok(NewAuthInfo::for_import(&self.keys, salt, text)?)
+        Ok(NewAuthInfo::unless_guessable(&self.keys, salt, text)?)
     }
 
     fn nonce(&self) -> Result<[u8; NONCE_BYTES], ConvertError> {

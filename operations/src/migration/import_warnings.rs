@@ -14,7 +14,7 @@ use registry::{
     host, idn,
     import::{ImportItem, ImportedDomain, ImportedHost, ImportedLabel, ImportedRgpStatus, Provenance},
     tld::{self, AtExpiry, NOTE_MAX, NameLocation, Policy},
-    types::{dnssec::Ds, epp_status::Status, transfer::TransferStatus},
+    types::{authinfo::NewAuthInfo, dnssec::Ds, epp_status::Status, transfer::TransferStatus},
 };
 use storage::View;
 
@@ -37,12 +37,15 @@ pub(crate) fn for_item(
             ),
         ]),
         (ImportItem::Label(label), _) => for_label(view, label, at)?,
-        (ImportItem::Contact(contact), _) => for_provenance(&contact.provenance, at, false),
+        (ImportItem::Contact(contact), _) => {
+            [for_provenance(&contact.provenance, at, false), for_authinfo(&contact.authinfo)].concat()
+        }
         (ImportItem::Host(host), _) => {
             [for_provenance(&host.provenance, at, false), for_host(view, host)?].concat()
         }
         (ImportItem::Domain(domain), Some(stored)) => [
             for_provenance(&domain.provenance, at, domain.expiry < at),
+            for_authinfo(&domain.authinfo),
             for_domain(view, domain, stored, at)?,
         ]
         .concat(),
@@ -91,6 +94,11 @@ pub(crate) fn renewal_cost(
 
 fn applicable<const N: usize>(all: [(bool, ImportEffect, &'static str); N]) -> Vec<Note> {
     all.into_iter().filter(|(applies, ..)| *applies).map(|(_, effect, what)| (effect, what)).collect()
+}
+
+fn for_authinfo(authinfo: &NewAuthInfo) -> Vec<Note> {
+    let text = "has an authInfo that is easy to guess: it is left out, so its registrar must set a new one for a transfer";
+    applicable([(authinfo.is_dropped(), Ignored, text)])
 }
 
 fn for_provenance(provenance: &Provenance, at: Timestamp, is_expired: bool) -> Vec<Note> {

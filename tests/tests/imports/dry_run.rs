@@ -170,6 +170,24 @@ fn lists_skipped_and_repaired_values() {
     fixture.text(1, "import compare files --reason test");
 }
 
+fn assert_guessable_codes_are_left_out(fixture: &Fixture) {
+    fixture.write(
+        "codes/domains.csv",
+        "name,registrar,expiry,auth_info\nweak.example,alpha,2030-01-01,password123\n\
+         strong.example,alpha,2030-01-01,Xk7mQ2vR9tLw\nnone.example,alpha,2030-01-01,\n",
+    );
+    fixture.write(
+        "codes/contacts.csv",
+        "id,registrar,int_name,int_city,int_country,email,auth_info\nweak-1,alpha,Ann Lee,Reston,US,ann@mail.example,123456\n",
+    );
+    let report = fixture.json(0, "import run codes --reason test");
+    fixture.text(0, &format!("import finish {} --force --reason test", report["import"]));
+
+    assert_eq!(noted(&report, "ignored", "easy to guess"), ["weak-1", "weak.example"]);
+    assert_has(&fixture.text(0, "domain show weak.example"), &[" unset\n"]);
+    assert_eq!(noted(&report, "assumed", "has an authInfo"), ["strong.example"]);
+}
+
 #[test]
 fn empty_files_large_rows_and_host_attributes() {
     let fixture = Fixture::start();
@@ -187,6 +205,7 @@ fn empty_files_large_rows_and_host_attributes() {
     );
     assert_eq!(fixture.import("large")["objects"]["domain"], 500);
     assert_eq!(fixture.json(0, "import list")[0]["domains"], 500);
+    assert_guessable_codes_are_left_out(&fixture);
 
     fixture.create_tld("attr", "hosts = \"attributes\"");
     fixture.write(

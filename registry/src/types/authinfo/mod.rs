@@ -114,7 +114,7 @@ impl NewAuthInfo {
         }
     }
 
-    /// What an object from another registry stores: its registrar knows the value, however weak it is.
+    /// What an object from another registry stores: its registrar knows the value, even if the policy wants more.
     pub(crate) fn stored_unchecked(&self, until: Timestamp) -> Option<AuthInfo> {
         self.stored.map(|stored| AuthInfo { until, ..stored })
     }
@@ -123,7 +123,28 @@ impl NewAuthInfo {
         self.stored.map(|stored| stored.epoch)
     }
 
-    /// Like [`NewAuthInfo::new`], but rated only by length and alphabet. For imports, which keep weak values.
+    /// Whether a value was given, but [`NewAuthInfo::unless_guessable`] has left it out.
+    pub fn is_dropped(&self) -> bool {
+        self.strength != AuthInfoStrength::Empty && self.stored.is_none()
+    }
+
+    /// Like [`NewAuthInfo::for_import`], but without a value that a new TLD would refuse. Guesses are throttled for each
+    /// object, so one common value could be tried on all of them.
+    ///
+    /// # Errors
+    /// This node has no keys.
+    pub fn unless_guessable(
+        keys: &Keys,
+        salt: [u8; SALT_LEN],
+        secret: &str,
+    ) -> Result<NewAuthInfo, SealError> {
+        if AuthInfoStrength::estimate(secret).unmet(&[MinStrength::DEFAULT]).is_some() {
+            return Ok(NewAuthInfo { strength: AuthInfoStrength::Weak, stored: None });
+        }
+        NewAuthInfo::for_import(keys, salt, secret)
+    }
+
+    /// Like [`NewAuthInfo::new`], but rated only by length and alphabet. The rules of an import ignore the rating.
     ///
     /// # Errors
     /// This node has no keys.
