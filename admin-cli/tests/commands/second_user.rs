@@ -67,6 +67,9 @@ async fn a_token_is_printed_at_once_and_exists_after_its_approval() {
         &["approved", "API token storefront (alpha): scopes none -> domain.read"],
     );
 
+    // A token outlives its maker only by choice.
+    assert_has(&operator.run("user remove operator", 1).await, &["storefront (alpha)", "--keep-tokens"]);
+
     // The revocation doesn't wait with the removal.
     assert_has(
         &operator.run("user remove operator --revoke-tokens", 4).await,

@@ -2,8 +2,8 @@
 
 use super::api_token::tokens_created_by;
 use crate::{
-    ApiError, ApiTokenView, Context, KnownCredentialView, ListKnownCredentials, Mutation, Prepared, Query,
-    RevokeApiToken, Workflow,
+    ApiError, ApiErrorKind, ApiTokenView, Context, KnownCredentialView, ListKnownCredentials, Mutation,
+    Prepared, Query, RevokeApiToken, Workflow,
 };
 use clap::Args;
 use registry::{
@@ -24,6 +24,10 @@ pub struct RemoveUser {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[arg(long)]
     pub revoke_tokens: bool,
+    /// Leave those tokens working. If there are any, the removal needs one of the two
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[arg(long, conflicts_with = "revoke_tokens")]
+    pub keep_tokens: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -65,6 +69,9 @@ impl Workflow for RemoveUser {
         if user.is_some() {
             credentials = ListKnownCredentials { name: name.clone() }.run(context).await?;
         }
+        if !api_tokens.is_empty() && !self.keep_tokens {
+            return Err(tokens_remain(&name, &api_tokens));
+        }
         if self.revoke_tokens {
             credentials.retain(|credential| credential.kind != KnownCredentialKind::ApiToken);
         }
@@ -85,6 +92,17 @@ impl Workflow for RemoveUser {
         let first = first.map_err(|waits| mention_next_steps(waits, &name))?;
         Ok(UserRemoved { svtrid: first.svtrid.to_string(), api_tokens, revoked_tokens, credentials })
     }
+}
+
+/// Neither choice is a safe default: the user may know the tokens, and a registrar's shop may depend on them.
+fn tokens_remain(name: &str, tokens: &[ApiTokenView]) -> ApiError {
+    let names = Vec::from_iter(tokens.iter().map(|token| format!("{} ({})", token.name, token.registrar)));
+    let message = format!(
+        "{name} created API tokens that would keep working: {}. Nothing was changed. Add --revoke-tokens, or \
+         --keep-tokens if a shop still needs them",
+        names.join(", ")
+    );
+    ApiError::new(ApiErrorKind::Refused, "tokens_remain", message)
 }
 
 fn mention_tokens(waits: ApiError, kept: usize, revoked: usize) -> ApiError {

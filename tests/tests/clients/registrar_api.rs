@@ -111,7 +111,7 @@ fn a_token_of_staff_waits_for_approval_and_can_be_revoked_with_its_maker() {
     let number = text.split_once("approval approve ").unwrap().1.split_whitespace().next().unwrap();
     registry.admin(1, &["approval", "approve", number]);
 
-    let text = registry.admin(1, &["user", "remove", config::OPERATOR]);
+    let text = registry.admin(1, &["user", "remove", config::OPERATOR, "--keep-tokens"]);
     assert!(text.contains("storefront") && !text.contains("nmg_"), "{text}");
     let text = registry.admin(1, &["user", "remove", config::OPERATOR, "--revoke-tokens"]);
     assert!(text.contains("are revoked"), "{text}");

@@ -81,8 +81,9 @@ pub enum UserCommand {
     Resume(ResumeUser),
     /// Revoke all of a user's access, immediately and permanently.
     ///
-    /// Their certificates are refused and their sessions end, on all nodes. The credentials that they made for others,
-    /// such as API tokens, go on working. They are listed, each with the command that ends it.
+    /// Their certificates are refused and their sessions end, on all nodes. If they made API tokens, you must choose
+    /// whether those are revoked. Other credentials that they made go on working, and are listed with the commands that
+    /// end them.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin user remove max\n  \
         namingo-admin user remove max --revoke-tokens")]

@@ -63,7 +63,7 @@ form! {
 
 form! {
     struct RemoveForm(ctx) {
-        revoke: Checkbox = "person-revoke-tokens",
+        revoke: Checkbox = "person-revoke-tokens" => value("yes"),
     }
 }
 
@@ -447,7 +447,8 @@ pub async fn remove(ctx: RequestContext) -> PageResult {
         let steps = Step::all(&ctx, token_revocations(&ctx, &name)?);
         dialog = dialog.explain(ctx.t("person-revoke-tokens-text")).with_steps(steps, Vec::new());
     }
-    preview::propose(&ctx, with_reason(&ctx, RemoveUser { name, revoke_tokens: false }), dialog, None).await
+    let remove = RemoveUser { name, revoke_tokens: false, keep_tokens: true };
+    preview::propose(&ctx, with_reason(&ctx, remove), dialog, None).await
 }
 
 fn token_revocations(ctx: &RequestContext, user: &str) -> Result<Vec<Command>, PageError> {

@@ -41,10 +41,10 @@ async fn the_registrar_is_told_and_staff_see_who_made_what() {
 #[tokio::test]
 async fn a_removal_offers_to_revoke_tokens_and_that_does_not_wait() {
     let harness = with_token().await;
-    assert_has(
-        &harness.get(STAFF, "/people/leaver?form=remove").await,
-        &["storefront (alpha)", "name=\"revoke\""],
-    );
+    let form = harness.get(STAFF, "/people/leaver?form=remove").await;
+    assert_has(&form, &["storefront (alpha)"]);
+    let checkbox = form.text.split('<').find(|tag| tag.contains("name=\"revoke\""));
+    assert!(checkbox.is_some_and(|tag| tag.contains("checked")), "{}", form.text);
 
     let review = harness.post(STAFF, "/people/leaver/remove", &[("revoke", "yes"), ("reason", "left")]).await;
     assert!(confirm(&harness, STAFF, &review).await.location.starts_with("/approvals/2"));
