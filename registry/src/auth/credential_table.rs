@@ -87,7 +87,7 @@ credentials! {
     ApiToken "API token"
         ends [RevokeApiToken, ReplaceCredentials] pauses [WithdrawNetwork, SuspendRegistrar, Freeze];
     WebhookSecret "webhook secret"
-        ends [DeleteWebhook] pauses [];
+        ends [DeleteWebhook, ReplaceCredentials] pauses [];
 
     UserPassword "user's password"
         ends [ResetPassword, ResetTotp, Reinvite, RemoveUser] pauses [SuspendUser, ExpireUser, SuspendRegistrar, Freeze];

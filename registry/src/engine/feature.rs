@@ -287,6 +287,7 @@ features! {
         "A pause also moves the deadlines of contacts, of requests for registry locks and of referrals. An outage extends \
          objection periods. A test registry has no outages.";
     DeadlinesAwaitMail = 10, "A deadline that a mail announces starts when the mail server takes that mail.";
+    UnfreezeDeletesWebhooks = 10, "Lifting a freeze with a new password deletes the registrar's webhook endpoints.";
     ReservationsKeepNotes = 10, "A name that is reserved or blocked without a note keeps the note that it has.";
     RegistrarsKeepAnOwner = 10, "The last of a registrar's users who can manage users can't give that up.";
     RedemptionOutlastsSuspension = 10, "A redemption period does not end while the domain's registrar is suspended or frozen.";

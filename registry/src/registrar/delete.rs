@@ -68,7 +68,7 @@ impl Rule for RegistrarDelete {
             ctx.remove(&POLL_QUEUE, &id, &queue)?;
         }
         auth::api_token::remove_all(ctx, id)?;
-        crate::webhook::remove_all(ctx, id)?;
+        delete_webhooks(ctx, id)?;
 
         ctx.save(&REGISTRAR, &id, &old.handle, Some(&old), None)?;
         ctx.update_lookup(&REGISTRAR_HANDLE, id, Some(fold_handle(&old.handle)), None)?;
@@ -150,4 +150,9 @@ fn first_scanned_object(db: &impl Read, id: RegistrarId) -> Result<Option<String
         }))
         .find_map(Result::transpose)
         .transpose()
+}
+
+/// A registrar's endpoints end with it, and with its other credentials.
+pub(super) fn delete_webhooks(ctx: &mut RuleContext<'_>, id: RegistrarId) -> Result<(), StorageError> {
+    crate::webhook::remove_all(ctx, id)
 }

@@ -34,7 +34,7 @@ pub struct RegistrarFreeze {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RegistrarUnfreeze {
     pub handle: String,
-    /// A new EPP password, hashed and sealed. With it, the API tokens are revoked and the users' sessions end.
+    /// A new EPP password, hashed and sealed. With it, the API tokens, the webhooks and the users' sessions end.
     pub password: Option<Sealed>,
 }
 
@@ -154,6 +154,10 @@ impl Rule for RegistrarUnfreeze {
         write(ctx, id, Some(&old), &mut new)?;
         if self.password.is_some() {
             api_token::revoke_all(ctx, id)?;
+            if Feature::UnfreezeDeletesWebhooks.is_on(ctx)? {
+                // A thief may have added an endpoint, or know the secret of one.
+                super::delete::delete_webhooks(ctx, id)?;
+            }
             auth::end_sessions_of_registrar(ctx, id)?;
             announce_change(ctx, id, CredentialKind::Password, "")?;
         } else if Feature::CompleteFreeze.is_on(ctx)? {

@@ -199,7 +199,7 @@ fn remove(ctx: &mut RuleContext<'_>, old: &Webhook) -> Result<(), StorageError> 
     ctx.remove(&WEBHOOK, &(old.registrar, old.id), old)
 }
 
-/// Removes the endpoints of a registrar that is deleted.
+/// Removes the endpoints of a registrar that is deleted, or whose credentials are replaced.
 pub(crate) fn remove_all(ctx: &mut RuleContext<'_>, registrar: RegistrarId) -> Result<(), StorageError> {
     of_registrar(ctx, registrar)?.iter().try_for_each(|old| remove(ctx, old))
 }

@@ -19,10 +19,10 @@ use operations::{
 pub struct UnfreezeArgs {
     #[command(flatten)]
     request: UnfreezeRegistrar,
-    /// Generate a new EPP password, revoke all API tokens, and sign out the registrar's users
+    /// Generate a new EPP password, revoke all API tokens, delete all webhooks, and sign out the registrar's users
     #[arg(long, group = "credentials")]
     replace_credentials: bool,
-    /// Leave the password and the API tokens as they are
+    /// Leave the password, the API tokens and the webhooks as they are
     #[arg(long, group = "credentials")]
     keep_credentials: bool,
 }

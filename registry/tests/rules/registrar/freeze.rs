@@ -95,6 +95,19 @@ fn a_registrar_writes_again_after_its_freeze() {
 }
 
 #[test]
+fn replaced_credentials_leave_a_thief_no_webhook() {
+    for (level, replaces, remaining) in [(9, true, 1), (10, false, 1), (10, true, 0)] {
+        let fixture = Fixture::at_level(level);
+        fixture.done(&ALPHA, crate::webhooks::add(1));
+        fixture.operate(freeze("alpha"));
+        fixture.operate(unfreeze("alpha", replaces));
+
+        let endpoints = registry::webhook::of_registrar(&fixture.view(), ALPHA_ID).unwrap();
+        assert_eq!(endpoints.len(), remaining, "level {level}, {replaces}");
+    }
+}
+
+#[test]
 fn only_a_freeze_cancels_pending_transfers_at_their_deadline() {
     for (stop, expected) in [
         (freeze("alpha"), TransferStatus::ServerCancelled),
