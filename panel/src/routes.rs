@@ -47,7 +47,7 @@ pub enum RouteAccess {
     /// For API clients, which send their own bearer token and get JSON.
     Token,
     LoggedIn,
-    /// Every staff member who may read approvals, which an account for bounces may not.
+    /// Every staff member who may read approvals, which an account for bounces or monitoring may not.
     AnyStaff,
     Requires(Permission),
     /// One of these permissions.

@@ -26,21 +26,19 @@ use words::words;
 /// How many approvals a list with `all` has at most. Without it, the list has every pending one.
 pub const APPROVALS_LISTED_MAX: usize = 200;
 
-/// Whether staff with this permission may read approvals. Any will do, because a colleague may have to decide and
-/// monitoring counts what waits. The exception is the one that a mail server's shared Unix user gets.
+/// Whether staff with this permission may read approvals. Nearly any will do, because a colleague may have to decide.
+/// The exceptions are those of a mail server's shared Unix user and of monitoring, whose keys are less guarded.
 pub fn can_read_approvals(permission: Permission) -> bool {
-    permission != Permission::MailBounce
+    !matches!(permission, Permission::MailBounce | Permission::ClusterRead)
 }
 
-/// The state, if the user may read its approvals.
-async fn view_for_reader(context: &Context) -> Result<View, ApiError> {
-    let view = context.view().await?;
+fn ensure_reader(context: &Context, view: &View) -> Result<(), ApiError> {
     let mut sufficient = Permission::ALL.into_iter().filter(|it| can_read_approvals(*it));
-    if !sufficient.any(|it| context.ensure_permission(&view, it).is_ok()) {
-        // The refusal names the permission that a reader would usually get.
-        context.ensure_permission(&view, Permission::AuditRead)?;
+    if sufficient.any(|it| context.ensure_permission(view, it).is_ok()) {
+        return Ok(());
     }
-    Ok(view)
+    // The refusal names the permission that a reader would usually get.
+    context.ensure_permission(view, Permission::AuditRead)
 }
 
 /// Lists the commands that wait for approval or, with `all`, also earlier ones, newest first.
@@ -55,7 +53,13 @@ pub struct ListApprovals {
 
 impl Query for ListApprovals {
     async fn run(self, context: &Context) -> Result<Vec<ApprovalView>, ApiError> {
-        let view = view_for_reader(context).await?;
+        let view = context.view().await?;
+        let is_reader = ensure_reader(context, &view).is_ok();
+        if !is_reader {
+            // Monitoring counts what waits.
+            context.ensure_permission(&view, Permission::ClusterRead)?;
+        }
+
         let at = context.services().backend.now();
         let approvals = if self.all {
             approval::newest(&view, None, APPROVALS_LISTED_MAX)?
@@ -63,7 +67,8 @@ impl Query for ListApprovals {
             approval::pending(&view, at)?
         };
         let views = approvals.into_iter().map(|(number, pending)| to_view(&view, number, pending, at));
-        Ok(views.collect::<Result<_, _>>()?)
+        let views: Vec<_> = views.collect::<Result<_, _>>()?;
+        Ok(if is_reader { views } else { views.into_iter().map(ApprovalView::redacted).collect() })
     }
 }
 
@@ -77,7 +82,8 @@ pub struct ShowApproval {
 
 impl Query for ShowApproval {
     async fn run(self, context: &Context) -> Result<ApprovalDetails, ApiError> {
-        let view = view_for_reader(context).await?;
+        let view = context.view().await?;
+        ensure_reader(context, &view)?;
         let number = self.number;
         let at = context.services().backend.now();
         let stored = approval::by_number(&view, number)?;
@@ -312,6 +318,19 @@ pub struct ApprovalView {
     pub decided_by: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub decided: Option<DateTime>,
+}
+
+impl ApprovalView {
+    /// Without what it is about, and without the names of users.
+    fn redacted(self) -> ApprovalView {
+        ApprovalView {
+            object: String::new(),
+            by: String::new(),
+            reason: String::new(),
+            decided_by: None,
+            ..self
+        }
+    }
 }
 
 /// An approval with what its command would change now.

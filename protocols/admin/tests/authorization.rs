@@ -271,7 +271,7 @@ async fn finance_sets_a_billing_profile_with_approval() {
 }
 
 #[tokio::test]
-async fn monitoring_reads_approvals_and_an_account_for_bounces_does_not() {
+async fn monitoring_only_counts_approvals_and_an_account_for_bounces_does_not() {
     let (node, eve, ..) = node_with_user(Role::Administrator).await;
     node.request::<operations::AddUser>(json!({"name": "bob", "role": "administrator"})).await;
     let secret = TotpSecret::new([7; 20]).to_base32();
@@ -281,8 +281,11 @@ async fn monitoring_reads_approvals_and_an_account_for_bounces_does_not() {
     let role = json!({"name": "monitoring", "permissions": ["cluster.read"], "reason": "status page"});
     node.request::<operations::SetRole>(role).await;
     node.request::<operations::UpdateUser>(json!({"name": "eve", "role": "monitoring"})).await;
-    assert_eq!(eve.call(&operations::ListApprovals { all: true }).await.unwrap().len(), 1);
-    assert_eq!(eve.call(&operations::ShowApproval { number: 1 }).await.unwrap().approval.object, "max");
+    let listed = eve.call(&operations::ListApprovals { all: true }).await.unwrap();
+    assert_eq!(listed.len(), 1);
+    assert!(listed[0].object.is_empty() && listed[0].by.is_empty(), "{listed:?}");
+    let error = api_error::<operations::ShowApproval>(&eve, json!({"number": 1})).await;
+    assert_eq!(error.kind, ApiErrorKind::Forbidden);
 
     node.request::<operations::UpdateUser>(json!({"name": "eve", "role": "bounces"})).await;
     for error in [
