@@ -156,7 +156,7 @@ const SYNONYMS: [&[&str]; 5] = [
     &["delete", "remove", "revoke", "cancel", "rm"],
 ];
 
-/// These may be suggested, but are never replaced: to open a TLD or to schedule a backup is not to create one.
+/// These may be suggested, but are never replaced: to open a domain or to schedule a backup is not to create one.
 const SPECIFIC_VERBS: [&str; 3] = ["open", "schedule", "cancel"];
 
 /// After a noun that has a `history`, these mean that. Elsewhere they mean the audit log.

@@ -42,8 +42,8 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
     max_term_width = 100,
     after_long_help = "Examples:\n  \
         namingo-admin cluster status\n  \
-        namingo-admin tld create example --minimum-data\n  \
-        namingo-admin registrar create alpha --name \"Alpha Ltd\"\n  \
+        namingo-admin tld create example --minimum-data --open\n  \
+        namingo-admin registrar create alpha --name \"Alpha Ltd\" --allow-from 192.0.2.0/24\n  \
         namingo-admin --endpoint https://192.0.2.1:7091 --admin-cert-dir admin tld list --json\n\n\
         Limits:\n  \
         A file can have 64 MiB; a policy file, a certificate or a key 1 MiB. A request to a node can have\n  \

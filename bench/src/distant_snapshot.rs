@@ -85,7 +85,7 @@ impl Settings {
         let accounts = Accounts { registrars: 1 }.list();
         let epp =
             Arc::new(Epp::new(vec![cluster.wan.at(LEADER, EPP)], accounts, true, &EppWorkload::Create)?);
-        cluster.admin(LEADER, &format!("tld create {}", epp.tld()));
+        cluster.admin(LEADER, &format!("tld create {} --open", epp.tld()));
         let labels = (0..self.names).map(label).collect();
         world::block_on(&cluster.wan, LEADER, async || seed_domains::create(epp, labels, true).await)
             .map(drop)

@@ -49,6 +49,8 @@ catalog! {
     Mutation "keys/set-recovery-key" => SetRecoveryKey -> Receipt, [ClusterOperate];
 
     Workflow "tld/create" => CreateTld -> Receipt, [RulesDraft];
+    Mutation "tld/open" => OpenTld -> Receipt, [RulesDraft];
+    Mutation "tld/close" => CloseTld -> Receipt, [RulesDraft];
     Mutation "tld/delete" => DeleteTld -> Receipt, [RulesDraft];
     Mutation "tld/pause" => PauseTld -> Receipt, [RulesDraft];
     Query "tld/list" => ListTlds -> Vec<TldView>, [RulesRead];

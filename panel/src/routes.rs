@@ -383,6 +383,7 @@ post("/entries/{id}/reverse", Staff(AccountCredit), billing::reverse_payment::su
         page("/zones/{zone}/promotion", Staff(RulesDraft), policy_drafts::promotion_form),
         post("/zones/{zone}/promotion", Staff(RulesDraft), policy_drafts::add_promotion),
         post("/zones/{zone}/open", Staff(RulesDraft), tld::open),
+        post("/zones/{zone}/close", Staff(RulesDraft), tld::close),
         page("/zones/{zone}/launch", Staff(RulesDraft), policy_drafts::launch_form),
         post("/zones/{zone}/launch", Staff(RulesDraft), policy_drafts::save_launch),
         page("/zones/{zone}/phase", Staff(RulesDraft), policy_drafts::phase_form),

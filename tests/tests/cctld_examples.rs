@@ -17,7 +17,7 @@ fn start(at: &str) -> TestCluster {
     let registry = TestCluster::start_with_fixed_clock(1, at);
     for example in ["nl", "cz", "ke"] {
         assert_has(
-            &admin(&registry, &format!("tld create {example} --example {example}")),
+            &admin(&registry, &format!("tld create {example} --open --example {example}")),
             &["It leaves out"],
         );
     }

@@ -104,7 +104,7 @@ fn assert_passed(findings: &[Finding]) {
 fn every_case_passes_on_three_nodes_for_every_kind_of_registry() {
     let registry = TestCluster::start(3, 0);
     for (zone, option, changes) in PROFILES {
-        let create = ["tld", "create", zone, option, "--roid-suffix", "ICANNRST"];
+        let create = ["tld", "create", zone, "--open", option, "--roid-suffix", "ICANNRST"];
         admin_args(&registry, &create);
         registry.set_policy(zone, &[changes, &[("icann", "true")]].concat());
     }

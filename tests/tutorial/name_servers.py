@@ -18,6 +18,7 @@ POLICY = """
 zone = "{zone}"
 roid_suffix = "{suffix}"
 data = "minimum"
+registrars = "all"
 dns = {{ servers = ["public.example.net", "guest.example.net"], contact = "hostmaster@example.net" }}
 """
 

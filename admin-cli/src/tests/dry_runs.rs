@@ -110,7 +110,7 @@ async fn a_dry_run_changes_nothing_and_has_the_verdict_of_the_real_run() {
     let mut program = command_line();
     let node = Node::start().await;
     node.create_registrars(&["alpha", "beta", "gamma"]).await;
-    for line in ["tld create example --minimum-data", "tld create test"] {
+    for line in ["tld create example --open --minimum-data", "tld create test --open"] {
         assert_eq!(status(&mut program, &node, line, false).await, 0, "{line}");
     }
     node.create_contact("demo-holder");

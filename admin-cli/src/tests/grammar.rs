@@ -127,7 +127,7 @@ fn a_guess_names_the_right_command() {
         ("dns delete", None),
         ("login", None),
         ("setup", None),
-        ("tld open example", None),
+        ("domain open a.example", None),
         ("backup schedule", None),
         ("zone delete example", None),
         ("reservation remove", None),

@@ -14,7 +14,7 @@ async fn expect(node: &Node, command: &str, words: &[&str]) -> String {
 #[tokio::test]
 async fn staff_announce_and_exempt() {
     let node = Node::start().await;
-    expect(&node, "tld create example --minimum-data --roid-suffix X", &[]).await;
+    expect(&node, "tld create example --open --minimum-data --roid-suffix X", &[]).await;
     node.create_registrars(&["alpha"]).await;
 
     let schedule =

@@ -9,7 +9,7 @@ use std::fs;
 
 async fn start() -> Node {
     let node = Node::start().await;
-    run_ok(&node, &["tld", "create", "example", "--minimum-data"]).await;
+    run_ok(&node, &["tld", "create", "example", "--open", "--minimum-data"]).await;
     node.create_registrars(&["alpha"]).await;
     for name in ["bad.example", "hoster.example"] {
         node.register(name).await;

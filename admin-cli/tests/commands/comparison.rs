@@ -49,7 +49,7 @@ async fn an_empty_value_stays_null_beside_its_meaning() {
 async fn an_approval_says_where_a_domain_moves_even_if_it_is_outdated() {
     let node = Node::start().await;
     node.create_registrars(&["alpha", "beta"]).await;
-    run(&node, "tld create example --minimum-data").await;
+    run(&node, "tld create example --open --minimum-data").await;
     run(&node, "domain create salt.example --registrar alpha").await;
     Administrator::of(&node).await.run("domain move salt.example --to beta --reason TEXT", 4).await;
 
@@ -112,7 +112,7 @@ async fn a_request_names_its_values_after_somebody_else_has_made_the_change() {
     let node = Node::start().await;
     node.create_registrars(&["alpha", "beta"]).await;
     run(&node, SELLER).await;
-    run(&node, "tld create example --minimum-data").await;
+    run(&node, "tld create example --open --minimum-data").await;
     run(&node, "domain create salt.example --registrar alpha").await;
     let author = Administrator::of(&node).await;
 

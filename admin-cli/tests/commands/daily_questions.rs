@@ -14,7 +14,7 @@ async fn admin(node: &Node, line: &str) -> String {
 
 async fn with_domain() -> Node {
     let node = Node::start().await;
-    admin(&node, "tld create example --minimum-data").await;
+    admin(&node, "tld create example --open --minimum-data").await;
     node.create_registrars(&["alpha", "beta"]).await;
     node.register("shop.example").await;
     node

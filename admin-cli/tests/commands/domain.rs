@@ -10,7 +10,7 @@ use serde_json::json;
 #[tokio::test]
 async fn shows_and_changes_a_domain() {
     let node = Node::start().await;
-    run_ok(&node, &["tld", "create", "example", "--minimum-data"]).await;
+    run_ok(&node, &["tld", "create", "example", "--open", "--minimum-data"]).await;
     node.create_registrars(&["alpha", "beta"]).await;
     node.register("shop.example").await;
     let reason = "phishing, case 1207";
@@ -49,8 +49,8 @@ async fn shows_and_changes_a_domain() {
 #[tokio::test]
 async fn finds_domains_and_changes_their_hosts_and_contacts() {
     let node = Node::start().await;
-    run_ok(&node, &["tld", "create", "example", "--minimum-data"]).await;
-    run_ok(&node, &["tld", "create", "test"]).await;
+    run_ok(&node, &["tld", "create", "example", "--open", "--minimum-data"]).await;
+    run_ok(&node, &["tld", "create", "test", "--open"]).await;
     node.create_registrars(&["alpha", "beta"]).await;
     node.create_contact("sh8013");
     for name in ["bank.example", "my-bank.example", "shop.example"] {
@@ -121,7 +121,7 @@ async fn a_fee_waiver_posts_only_the_list_price() {
 #[tokio::test]
 async fn lifting_one_measure_names_the_one_that_remains() {
     let node = Node::start().await;
-    run_ok(&node, &["tld", "create", "example", "--minimum-data"]).await;
+    run_ok(&node, &["tld", "create", "example", "--open", "--minimum-data"]).await;
     node.create_registrars(&["alpha"]).await;
     node.register("shop.example").await;
     for (command, expected) in [

@@ -37,7 +37,7 @@ async fn a_dry_run_requests_no_approval_and_prints_no_secret() {
 #[tokio::test]
 async fn a_dry_run_covers_all_of_a_file() {
     let node = Node::start().await;
-    run_ok(&node, &["tld", "create", "example", "--minimum-data"]).await;
+    run_ok(&node, &["tld", "create", "example", "--open", "--minimum-data"]).await;
 
     // the last label is in the second batch
     let labels: String = (0..500).map(|n| format!("label{n}\n")).collect();
@@ -61,7 +61,7 @@ async fn a_dry_run_that_runs_the_doctor_reopens_no_finding() {
         node.request::<AcceptFinding>(json!({ "id": finding.id, "reason": "known" })).await;
     }
     // This ends the finding that there is no TLD.
-    run_ok(&node, &["tld", "create", "example"]).await;
+    run_ok(&node, &["tld", "create", "example", "--open"]).await;
 
     let index = || node.backend.store().view().header().index;
     let before = index();
@@ -76,7 +76,7 @@ async fn a_dry_run_that_runs_the_doctor_reopens_no_finding() {
 async fn a_dry_run_does_not_tell_which_contacts_are_a_persons() {
     let node = Node::start().await;
     node.create_registrars(&["alpha"]).await;
-    run_ok(&node, &["tld", "create", "example"]).await;
+    run_ok(&node, &["tld", "create", "example", "--open"]).await;
     node.create_contact("ada-1");
     let request = ["privacy", "request", "ada@example.com", "--erase", "--reason", "ticket", "--dry-run"];
     let printed = run_ok(&node, &request).await;

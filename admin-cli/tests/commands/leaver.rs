@@ -106,7 +106,7 @@ async fn after_bobs_work() -> Staff {
     staff.node.create_registrars(&["alpha"]).await;
     fs::write(staff.node.data_dir().join("icann.password"), "secret").unwrap();
     for line in [
-        "tld create example --minimum-data",
+        "tld create example --open --minimum-data",
         &format!("registrar update alpha --allow-from 192.0.2.0/24 --certificate {}", "0a".repeat(32)),
         "disclosure account open police --kind authority --organisation Police --person Desk --email a@police.example --reason law",
     ] {

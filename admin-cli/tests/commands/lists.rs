@@ -22,9 +22,9 @@ async fn run_ok(node: &Node, line: &str) -> RunOutput {
 async fn start() -> Node {
     let node = Node::start().await;
     node.create_registrars(&["alpha", "beta"]).await;
-    run_ok(&node, "tld create example --minimum-data").await;
+    run_ok(&node, "tld create example --open --minimum-data").await;
     // Contacts need a TLD that takes them.
-    run_ok(&node, "tld create test").await;
+    run_ok(&node, "tld create test --open").await;
     for name in ["bank", "shop"] {
         node.register(&format!("{name}.example")).await;
         node.create_contact(name);

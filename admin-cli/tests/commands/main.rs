@@ -54,9 +54,9 @@ use support::{KEYS, Node};
 #[tokio::test]
 async fn creates_tlds_and_reserves_labels() {
     let node = Node::start().await;
-    let out = run_ok(&node, &["tld", "create", "example", "--minimum-data"]).await;
+    let out = run_ok(&node, &["tld", "create", "example", "--open", "--minimum-data"]).await;
     assert!(out.starts_with("the TLD example is created (svTRID 1-"), "{out}");
-    run_ok(&node, &["tld", "create", "co.test", "--require", "admin,tech"]).await;
+    run_ok(&node, &["tld", "create", "co.test", "--open", "--require", "admin,tech"]).await;
     let out = run_ok(&node, &["tld", "list"]).await;
     let lines: Vec<_> = out.lines().map(|line| line.split_whitespace().collect::<Vec<_>>()).collect();
     assert_eq!(lines[0], ["TLD", "DATA", "REQUIRES", "RESERVED", "BLOCKED", "CREATED"]);
@@ -105,7 +105,7 @@ async fn creates_tlds_and_reserves_labels() {
 #[tokio::test]
 async fn long_lists_are_sent_in_batches() {
     let node = Node::start().await;
-    run_ok(&node, &["tld", "create", "example", "--minimum-data"]).await;
+    run_ok(&node, &["tld", "create", "example", "--open", "--minimum-data"]).await;
     let labels: String = (0..1203).map(|i| format!("label-{i}\n")).collect();
     fs::write(node.data_dir().join("labels"), labels + "-\n").unwrap();
     let output = run_on(&node, &["tld", "reserve", "example", "--file", "labels", "--json"]).await;
@@ -159,7 +159,7 @@ async fn creates_registrars_and_sets_passwords() {
 #[tokio::test]
 async fn creates_domains_and_finds_outcomes() {
     let node = Node::start().await;
-    run_ok(&node, &["tld", "create", "example", "--minimum-data"]).await;
+    run_ok(&node, &["tld", "create", "example", "--open", "--minimum-data"]).await;
     run_ok(&node, &["registrar", "create", "alpha", "--name", "Alpha Ltd"]).await;
     assert_eq!(run_ok(&node, &["tld", "reserve", "example", "nic"]).await, "1 name is reserved in example\n");
     let ds = "12345 13 2 49FD46E6C4B45C55D4AC49FD46E6C4B45C55D4AC49FD46E6C4B45C55D4ACD4AC";

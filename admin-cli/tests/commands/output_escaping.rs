@@ -28,7 +28,7 @@ fn assert_harmless(text: &str) {
 #[tokio::test]
 async fn control_characters_are_escaped_in_text_json_and_errors() {
     let node = Node::start().await;
-    run_ok(&node, &["tld", "create", "example", "--minimum-data"]).await;
+    run_ok(&node, &["tld", "create", "example", "--open", "--minimum-data"]).await;
     run_ok(&node, &["tld", "block", "example", "hate", "--note", HOSTILE]).await;
     let table = run_ok(&node, &["tld", "show", "example", "--names"]).await;
     assert_harmless(&table);
@@ -58,7 +58,7 @@ async fn control_characters_are_escaped_in_text_json_and_errors() {
 #[tokio::test]
 async fn disclosure_requests_are_escaped() {
     let node = Node::start().await;
-    run_ok(&node, &["tld", "create", "example", "--minimum-data"]).await;
+    run_ok(&node, &["tld", "create", "example", "--open", "--minimum-data"]).await;
     let keys = KEYS.for_repository("main");
     let code = CollectionCode::hash(&CollectionCode::format([1; 12]));
     let reason = format!("case 1\u{1b}[2J\u{1b}]0;title\u{7}\n{HOSTILE}");

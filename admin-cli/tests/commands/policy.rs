@@ -8,6 +8,8 @@ use std::fs;
 
 const GTLD: &str = include_str!("gtld.toml");
 const PLAN: &[&str] = &["tld", "plan", "gtld.toml"];
+const PRICES: &str = r#"currencies = ["EUR"]
+    price = [{ currency = "EUR", create = "9.00", renew = "9.00", transfer = "9.00", restore = "9.00" }]"#;
 
 fn write(node: &Node, policy: &str, premium: &str, reserved: &str) {
     for (name, text) in
@@ -34,7 +36,7 @@ fn assert_contains(text: &str, parts: &[&str]) {
 #[tokio::test]
 async fn a_policy_is_exported_planned_and_applied() {
     let node = Node::start().await;
-    run_ok(&node, &["tld", "create", "example", "--minimum-data"]).await;
+    run_ok(&node, &["tld", "create", "example", "--open", "--minimum-data"]).await;
     let file = node.data_dir().join("example.toml");
     let exported = run_ok(&node, &["tld", "export", "example"]).await;
     fs::write(&file, exported.replace("lock_after_create_days = 0 ", "lock_after_create_days = 60")).unwrap();
@@ -60,9 +62,7 @@ async fn a_policy_is_exported_planned_and_applied() {
 #[tokio::test]
 async fn a_tld_does_not_become_free_by_omission() {
     let node = Node::start().await;
-    let prices = r#"currencies = ["EUR"]
-        price = [{ currency = "EUR", create = "9.00", renew = "9.00", transfer = "9.00", restore = "9.00" }]"#;
-    write(&node, &format!("zone = \"shop\"\n{prices}"), "", "");
+    write(&node, &format!("zone = \"shop\"\n{PRICES}"), "", "");
     apply(&node).await;
 
     write(&node, "zone = \"shop\"\n", "", "");
@@ -73,22 +73,68 @@ async fn a_tld_does_not_become_free_by_omission() {
     apply(&node).await;
 }
 
+/// The value of `registrars` in the policy of `shop`.
+async fn admitted(node: &Node) -> String {
+    let exported = run_ok(node, &["tld", "export", "shop"]).await;
+    let line = exported.lines().find_map(|line| line.strip_prefix("registrars = ")).unwrap();
+    line.split('#').next().unwrap().trim().to_owned()
+}
+
 #[tokio::test]
-async fn a_tld_is_created_closed_or_with_a_warning() {
+async fn a_new_tld_is_closed_until_it_is_opened() {
     let node = Node::start().await;
-    let warning = "Warning: The TLD is open and free";
-    assert_contains(&run_ok(&node, &["tld", "create", "free"]).await, &[warning]);
-    assert_contains(&run_ok(&node, &["tld", "show", "free"]).await, &["open: general availability", warning]);
+    node.create_registrars(&["alpha"]).await;
+    let register = ["domain", "create", "gov.shop", "--registrar", "alpha"];
 
-    assert_contains(&run_ok(&node, &["tld", "create", "shop", "--closed"]).await, &["It is closed"]);
+    assert_contains(&run_ok(&node, &["tld", "create", "shop", "--minimum-data"]).await, &["It is closed"]);
     let shown = run_ok(&node, &["tld", "show", "shop"]).await;
-    assert_contains(&shown, &["state closed: no registrar is admitted", "next set prices;"]);
-    write(&node, "zone = \"shop\"\nregistrars = []\n", "", "");
-    assert!(!(shown + &run_ok(&node, PLAN).await).contains(warning));
+    assert_contains(&shown, &["state closed: no registrar is admitted", "next set prices;", "tld open"]);
+    assert_eq!(run_on(&node, &register).await.status, 1);
 
-    write(&node, "zone = \"shop\"\n", "", "");
-    assert_contains(&apply(&node).await, &["This opens the TLD", warning]);
-    assert_contains(&run_ok(&node, &["tld", "show", "shop", "--json"]).await, &["\"status\": \"open\""]);
+    run_ok(&node, &["tld", "open", "shop"]).await;
+    assert_eq!(admitted(&node).await, "\"all\"");
+    run_ok(&node, &register).await;
+
+    run_ok(&node, &["tld", "create", "free", "--open"]).await;
+    assert_contains(&run_ok(&node, &["tld", "show", "free"]).await, &["open: general availability"]);
+}
+
+#[tokio::test]
+async fn closing_a_tld_keeps_its_list_of_registrars() {
+    let node = Node::start().await;
+    node.create_registrars(&["alpha", "beta"]).await;
+    run_ok(&node, &["tld", "create", "shop"]).await;
+    run_ok(&node, &["tld", "open", "shop", "--registrar", "alpha"]).await;
+    assert_eq!(run_on(&node, &["tld", "open", "shop", "--registrar", "beta"]).await.status, 1);
+
+    run_ok(&node, &["tld", "close", "shop"]).await;
+    assert_eq!(run_on(&node, &["tld", "close", "shop"]).await.status, 1);
+    // Not even its first prices open a TLD that somebody has closed.
+    write(&node, &format!("zone = \"shop\"\n{PRICES}"), "", "");
+    apply(&node).await;
+    assert_eq!(admitted(&node).await, "[]");
+
+    run_ok(&node, &["tld", "open", "shop"]).await;
+    assert_eq!(admitted(&node).await, "[\"alpha\"]");
+}
+
+#[tokio::test]
+async fn a_file_opens_a_tld_only_with_its_first_prices_or_the_key_registrars() {
+    let node = Node::start().await;
+    node.create_registrars(&["alpha"]).await;
+    for (keys, expected) in [
+        (String::new(), "[]"),
+        ("redemption_days = 40".to_owned(), "[]"),
+        (PRICES.to_owned(), "\"all\""),
+        (format!("registrars = [\"alpha\"]\n{PRICES}"), "[\"alpha\"]"),
+        (format!("redemption_days = 40\n{PRICES}"), "[\"alpha\"]"),
+        (format!("registrars = []\n{PRICES}"), "[]"),
+        (format!("redemption_days = 40\n{PRICES}"), "[]"),
+    ] {
+        write(&node, &format!("zone = \"shop\"\n{keys}"), "", "");
+        apply(&node).await;
+        assert_eq!(admitted(&node).await, expected, "{keys}");
+    }
 }
 
 #[tokio::test]
@@ -113,7 +159,7 @@ async fn apply_new_creates_a_tld_and_never_changes_one() {
 
     write(&node, "zone = \"shop\"\n", "", "");
     let created = run_ok(&node, &new).await;
-    assert_contains(&created, &[".shop: the TLD is created", "Contacts: NOT ALLOWED", "open and free"]);
+    assert_contains(&created, &[".shop: the TLD is created", "Contacts: NOT ALLOWED", "tld open shop"]);
 
     write(&node, "zone = \"shop\"\nlock_after_create_days = 60\n", "", "");
     let refused = run_on(&node, &new).await;
@@ -127,7 +173,7 @@ async fn a_plan_says_whether_contacts_are_allowed() {
     let node = Node::start().await;
     write(&node, "zone = \"shop\"\n", "", "");
     assert_contains(&run_ok(&node, PLAN).await, &["Contacts: NOT ALLOWED", "write data = \"maximum\""]);
-    run_ok(&node, &["tld", "create", "shop"]).await;
+    run_ok(&node, &["tld", "create", "shop", "--open"]).await;
     assert_contains(&run_ok(&node, PLAN).await, &["Contacts: NOT ALLOWED"]);
     write(&node, "zone = \"town\"\ndata = \"maximum\"\n", "", "");
     assert_contains(&run_ok(&node, PLAN).await, &["Contacts: allowed. Every domain needs a registrant."]);

@@ -169,7 +169,7 @@ async fn a_role_is_set_after_its_approval_and_reset() {
 #[tokio::test]
 async fn an_undo_is_reviewed_in_pages_approved_with_its_selection_and_cancelled() {
     let node = Node::start().await;
-    as_root(&node, "tld create example --minimum-data").await;
+    as_root(&node, "tld create example --open --minimum-data").await;
     node.create_registrars(&["alpha"]).await;
     let (alpha, _) = registrar::by_handle(&node.backend.store().view(), "alpha").unwrap().unwrap();
     for (seq, name, status) in [(1, "one.example", "clientHold"), (2, "two.example", "clientRenewProhibited")]
@@ -202,7 +202,7 @@ async fn an_undo_is_reviewed_in_pages_approved_with_its_selection_and_cancelled(
 #[tokio::test]
 async fn the_audit_log_has_a_large_bulk_number_as_a_string_too() {
     let node = Node::start().await;
-    as_root(&node, "tld create example --minimum-data").await;
+    as_root(&node, "tld create example --open --minimum-data").await;
     node.create_registrars(&["alpha"]).await;
     node.register("one.example").await;
     let (alpha, _) = registrar::by_handle(&node.backend.store().view(), "alpha").unwrap().unwrap();

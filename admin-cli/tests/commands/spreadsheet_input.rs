@@ -177,7 +177,7 @@ async fn entries_are_posted_together_or_their_line_is_named() {
 #[tokio::test]
 async fn names_are_reserved_as_they_are_typed() {
     let node = Node::start().await;
-    run_ok(&node, &["tld", "create", "example", "--minimum-data"]).await;
+    run_ok(&node, &["tld", "create", "example", "--open", "--minimum-data"]).await;
     let reserve = &["tld", "reserve", "example", "--file", "f"];
     for (content, notice) in [
         (Vec::from("\u{feff}first\r\nsecond\r\n"), ""),
@@ -229,7 +229,7 @@ async fn the_lists_of_a_policy_are_read_as_they_are_typed() {
 #[tokio::test]
 async fn exported_notes_are_no_formulas_and_come_back_unchanged() {
     let node = Node::start().await;
-    run_ok(&node, &["tld", "create", "shop", "--minimum-data"]).await;
+    run_ok(&node, &["tld", "create", "shop", "--open", "--minimum-data"]).await;
     for (label, note) in [("a", "=1+1"), ("b", "'=1+1"), ("c", "@SUM(1) ")] {
         run_ok(&node, &["tld", "reserve", "shop", label, "--note", note]).await;
     }

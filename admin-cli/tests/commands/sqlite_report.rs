@@ -25,7 +25,7 @@ fn texts(node: &Node, query: &str) -> Vec<String> {
 #[tokio::test]
 async fn a_name_that_is_registered_again_has_a_life_cycle_of_its_own() {
     let node = Node::start().await;
-    admin(&node, "tld create example --minimum-data").await;
+    admin(&node, "tld create example --open --minimum-data").await;
     node.create_registrars(&["alpha", "beta", "gamma"]).await;
     node.register("shop.example").await;
     admin(&node, "domain delete shop.example --reason typo").await;
@@ -58,7 +58,7 @@ async fn a_name_that_is_registered_again_has_a_life_cycle_of_its_own() {
 #[tokio::test]
 async fn a_new_report_never_meets_the_journal_of_an_open_one() {
     let node = Node::start().await;
-    admin(&node, "tld create example --minimum-data").await;
+    admin(&node, "tld create example --open --minimum-data").await;
     node.create_registrars(&["alpha"]).await;
     admin(&node, "report sqlite report.db").await;
     let reader = Connection::open(node.data_dir().join("report.db")).unwrap();
@@ -74,7 +74,7 @@ async fn a_new_report_never_meets_the_journal_of_an_open_one() {
 #[tokio::test]
 async fn personal_data_and_billing_need_their_permissions() {
     let node = Node::start().await;
-    admin(&node, "tld create example").await;
+    admin(&node, "tld create example --open").await;
     node.create_registrars(&["alpha"]).await;
     node.create_contact("ada-1");
     admin(&node, "billing account alpha EUR").await;
@@ -209,7 +209,7 @@ async fn revenue_and_deferred_revenue_of_two_years_are_as_worked_out_by_hand() {
 #[tokio::test]
 async fn a_report_for_one_tld_has_no_name_or_amount_of_another() {
     let node = with_prices().await;
-    admin(&node, "tld create foreign").await;
+    admin(&node, "tld create foreign --open").await;
     node.create_contact("foreign-1");
     admin(&node, "host create ns.used.invalid --registrar alpha --reason test").await;
     admin(&node, "host create ns.foreign.invalid --registrar beta --reason test").await;

@@ -43,7 +43,7 @@ fn publish(node: &Node, trids: &SvTridGenerator) {
 async fn a_zone_is_published_held_and_approved() {
     let node = Node::start().await;
     let trids = SvTridGenerator::new(2, 1);
-    run_ok(&node, &["tld", "create", "example", "--minimum-data"]).await;
+    run_ok(&node, &["tld", "create", "example", "--open", "--minimum-data"]).await;
     let out = run_ok(&node, &["zone", "status"]).await;
     assert!(out.contains("example is unpublished: the policy's key dns names no name servers"), "{out}");
     let output = run_on(&node, &["zone", "export", "example"]).await;
@@ -81,7 +81,7 @@ async fn a_zone_is_published_held_and_approved() {
 async fn purged_names_whose_removal_is_withheld_are_listed_and_explained() {
     let node = Node::start().await;
     let trids = SvTridGenerator::new(2, 1);
-    run_ok(&node, &["tld", "create", "example", "--minimum-data"]).await;
+    run_ok(&node, &["tld", "create", "example", "--open", "--minimum-data"]).await;
     node.create_registrars(&["alpha"]).await;
     serve(&node, "\"ns.elsewhere.invalid\"").await;
     run_ok(&node, &["host", "create", "ns.x.invalid", "--registrar", "alpha", "--reason", "test"]).await;
@@ -137,7 +137,7 @@ async fn providers_are_added_and_removed_and_keys_shown_once() {
 #[tokio::test]
 async fn one_machine_gets_one_file_for_knot() {
     let node = Node::start().await;
-    run_ok(&node, &["tld", "create", "example", "--minimum-data"]).await;
+    run_ok(&node, &["tld", "create", "example", "--open", "--minimum-data"]).await;
     serve(&node, "\"ns.elsewhere.invalid\"").await;
     publish(&node, &SvTridGenerator::new(2, 1));
     let run = async |line: &str| run_ok(&node, &Vec::from_iter(line.split(' '))).await;
@@ -169,7 +169,7 @@ async fn run_line(node: &Node, line: &str) -> String {
 /// A node whose zone has one name server, with both IP versions.
 async fn dual_stack_node() -> Node {
     let node = Node::start().await;
-    run_line(&node, "tld create example --minimum-data").await;
+    run_line(&node, "tld create example --open --minimum-data").await;
     serve(&node, "\"ns1.nic.example 192.0.2.21 2001:db8::21\"").await;
     publish(&node, &SvTridGenerator::new(2, 1));
     node

@@ -5,7 +5,10 @@ use crate::{
     ApiError, ContactType, Context, Mutation, PolicyExample, Prepared, Receipt, Workflow, context::scan,
     migration::import_dry_run::adoption_hint,
 };
-use registry::{Command, Refusal, tld};
+use registry::{
+    Command, Refusal,
+    tld::{self, AdmittedRegistrars},
+};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -26,9 +29,10 @@ pub struct CreateTld {
     /// Create it although hosts lie below it, and open an import that adopts them.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub adopt_hosts: bool,
-    /// Admit no registrar yet: its policy gets `registrars = []`.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub closed: bool,
+    /// Admit all registrars at once. Otherwise it is closed until `tld/open`.
+    // It is always sent, so that a node of 0.9.0 refuses the request instead of opening the TLD.
+    #[serde(default)]
+    pub open: bool,
     /// Start from this example. `model` and `contacts_required` replace its own.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub example: Option<PolicyExample>,
@@ -51,10 +55,7 @@ impl Mutation for CreateTld {
         let policy = tld::Policy {
             data: self.model.into(),
             contacts: self.contacts_required.into_iter().map(Into::into).collect(),
-            registrars: match self.closed {
-                true => tld::AdmittedRegistrars::These(Vec::new()),
-                false => tld::AdmittedRegistrars::All,
-            },
+            registrars: if self.open { AdmittedRegistrars::All } else { AdmittedRegistrars::NOBODY },
             ..self.example.map_or_else(tld::Policy::for_new_tld, PolicyExample::policy)
         };
         let create = tld::TldCreate { name: self.name, roid_suffix: self.roid_suffix, policy };

@@ -69,6 +69,7 @@ const STAFF: Guides = &[
     ("/new-tld", "how-to/policy.md#start-closed"),
     ("/zones/*/rules", "how-to/policy.md#change-a-rule"),
     ("/zones/*/open", "how-to/policy.md#start-closed"),
+    ("/zones/*/close", "how-to/policy.md#close-a-tld"),
     ("/zones/*/delete", "how-to/policy.md#delete-an-empty-tld"),
     ("/zones/*/prices", "how-to/billing.md#set-prices"),
     ("/zones/*/promotion", "how-to/billing.md#run-a-promotion"),

@@ -195,8 +195,10 @@ async fn approver_sees_the_new_threshold() {
 #[tokio::test]
 async fn approver_sees_the_same_plan_as_the_author() {
     let (node, eve, ..) = node_with_user(Role::Administrator).await;
-    node.request::<operations::CreateTld>(json!({"name": "example", "model": "minimum", "roid_suffix": "X"}))
-        .await;
+    node.request::<operations::CreateTld>(
+        json!({"name": "example", "open": true, "model": "minimum", "roid_suffix": "X"}),
+    )
+    .await;
     node.request::<operations::ReserveLabels>(
         json!({"name": "example", "kind": "blocked", "labels": ["hate"]}),
     )
@@ -218,8 +220,10 @@ async fn approver_sees_the_same_plan_as_the_author() {
 /// A node with `shop.example`, and a user whose role has exactly these permissions.
 async fn node_with_permissions(permissions: &[&str]) -> (Node, Client) {
     let (node, eve, ..) = node_with_user(Role::Support).await;
-    node.request::<operations::CreateTld>(json!({"name": "example", "model": "minimum", "roid_suffix": "X"}))
-        .await;
+    node.request::<operations::CreateTld>(
+        json!({"name": "example", "open": true, "model": "minimum", "roid_suffix": "X"}),
+    )
+    .await;
     node.create_registrars(&["alpha"]).await;
     node.register("shop.example").await;
     let permissions = Some(permissions.iter().map(|word| (*word).to_owned()).collect());

@@ -25,7 +25,7 @@ pub fn tld(name: &str, model: ContactModel) -> operations::CreateTld {
         contacts_required: vec![],
         roid_suffix: "TEST".into(),
         adopt_hosts: false,
-        closed: false,
+        open: true,
         example: None,
     }
 }

@@ -15,7 +15,10 @@ use storage::Read;
 /// A registry with the domain `hoster.test`, whose row is changed without a command.
 async fn with_domain(change: impl FnOnce(&mut Domain)) -> Node {
     let node = Node::start().await;
-    node.request::<CreateTld>(json!({"name": "test", "model": "minimum", "roid_suffix": "TEST"})).await;
+    node.request::<CreateTld>(
+        json!({"name": "test", "open": true, "model": "minimum", "roid_suffix": "TEST"}),
+    )
+    .await;
     node.create_registrars(&["alpha"]).await;
     node.register("hoster.test").await;
 

@@ -73,6 +73,8 @@ fn requests(route: &str, fixture: &Fixture) -> Vec<Value> {
         "cluster/certify-node" => vec![json!({"id": 3, "cluster_id": cluster, "certificate": digest})],
         "cluster/remove-node" => vec![json!({"id": 3})],
         "tld/create" => vec![json!({"model": "minimum"})],
+        "tld/open" => vec![json!({"name": "thick"})],
+        "tld/close" => vec![json!({"name": "example"})],
         "tld/apply" => vec![json!({"file": POLICY, "plan": fixture.plan})],
         "tld/mark" | "tld/unmark" => vec![json!({"name": "example", "kind": "blocked", "labels": ["nic"]})],
         "keys/set-recovery-key" => vec![json!({"public_key": "09".repeat(32)})],
@@ -257,7 +259,10 @@ async fn pay_in_advance(node: &Node) {
 
 async fn fixture() -> Fixture {
     let node = Node::start().await;
-    node.request::<CreateTld>(json!({"name": "example", "model": "minimum", "roid_suffix": "X"})).await;
+    node.request::<CreateTld>(
+        json!({"name": "example", "open": true, "model": "minimum", "roid_suffix": "X"}),
+    )
+    .await;
     node.create_registrars(&["alpha", "beta"]).await;
     node.register("shop.example").await;
     node.request::<CreateTld>(json!({"name": "thick", "model": "maximum", "roid_suffix": "Y"})).await;

@@ -164,7 +164,10 @@ impl RandomHistory {
 
 async fn empty() -> Node {
     let node = Node::start().await;
-    node.request::<CreateTld>(json!({"name": "test", "model": "maximum", "roid_suffix": "TEST"})).await;
+    node.request::<CreateTld>(
+        json!({"name": "test", "open": true, "model": "maximum", "roid_suffix": "TEST"}),
+    )
+    .await;
     node
 }
 

@@ -31,7 +31,10 @@ impl Principal for Owner {
 /// Begins an import, and pauses the clock. Later requests use no socket, because the clock would jump meanwhile.
 async fn begin() -> (Context, u64) {
     let node = Node::start().await;
-    node.request::<CreateTld>(json!({"name": "test", "model": "minimum", "roid_suffix": "TEST"})).await;
+    node.request::<CreateTld>(
+        json!({"name": "test", "open": true, "model": "minimum", "roid_suffix": "TEST"}),
+    )
+    .await;
     let request = json!({"zones": ["test"], "source": "00".repeat(32), "reason": "test"});
     let import = node.request::<BeginImport>(request).await.import;
 

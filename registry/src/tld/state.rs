@@ -2,13 +2,14 @@
 
 use super::{AdmittedRegistrars, Policy, Tld, label_entries, payers};
 use crate::{
-    Timestamp, TldId,
+    DomainName, Timestamp, TldId,
     billing::{SUNRISE, phase_at},
+    engine::record_with_history::change_chain,
     launch::PhaseKind,
     registrar, repository,
 };
 use std::collections::BTreeSet;
-use storage::{Read, StorageError};
+use storage::{Read, StorageError, View};
 use words::words;
 
 words! {
@@ -47,7 +48,7 @@ words! {
         ReservedNames = "reserved-names" => "reserve names with `tld reserve` or the key patterns",
         Registrar = "registrar" => "add a registrar",
         Account = "account" => "open a registrar's account in its currency",
-        Open = "open" => "open it with registrars = \"all\" in its policy",
+        Open = "open" => "open it with `tld open`",
     }
     /// What to do, in English.
     pub fn text;
@@ -99,6 +100,22 @@ impl Tld {
         let mut periods = policy.period_starts(now).into_iter().map(|at| (at, reason_at(at)));
         Ok(TldState { next: periods.find(|(_, later)| *later != reason), ..with_reason(reason) })
     }
+}
+
+/// The registrars that a closed TLD admitted last. `None`: it was never open.
+pub fn formerly_admitted(
+    view: &View,
+    name: &DomainName,
+    tld: &Tld,
+) -> Result<Option<AdmittedRegistrars>, StorageError> {
+    for values in change_chain::earlier_values(view, name.as_str(), tld.clone())? {
+        if let Some(policy) = values?.policy
+            && !policy.admits_nobody()
+        {
+            return Ok(Some(policy.registrars));
+        }
+    }
+    Ok(None)
 }
 
 impl Policy {

@@ -21,7 +21,7 @@ static NODE: LazyLock<Node> = LazyLock::new(|| {
     RUNTIME.block_on(async {
         let node = Node::start().await;
         node.create_registrars(&["alpha", "beta"]).await;
-        apply(&node, "zone = \"shop\"").await;
+        apply(&node, "zone = \"shop\"\nregistrars = \"all\"").await;
         node.register("taken.shop").await;
         apply(&node, include_str!("../../../docs/shop.toml")).await;
         node

@@ -99,7 +99,9 @@ impl WanCluster {
         nodes.clone().for_each(|node| cluster.start(node));
         nodes.for_each(|node| cluster.wait_ready(node));
         cluster.make_leader(1);
-        cluster.admin(1, &format!("tld create {TLD} --minimum-data"));
+        // A file, because released programs don't know `tld create --open`.
+        cluster.write("first-tld.toml", format!("zone = '{TLD}'\nregistrars = 'all'\n"));
+        cluster.admin(1, "tld apply first-tld.toml --new");
         cluster.admin(1, "registrar create alpha --name Alpha --password-stdin --max-sessions 200");
         cluster
     }

@@ -14,6 +14,7 @@ const OPENS: &str = "2027-06-07T00:00:00Z";
 const ZONE: &str = r#"
 zone = "co.brand"
 roid_suffix = "COBRAND"
+registrars = "all"
 phases = [{ phase = "claims", kind = "claims", from = 2027-05-31T00:00:00Z, until = 2027-09-05T00:00:00Z }]
 "#;
 /// Each hour has another warning.

@@ -275,7 +275,7 @@ fn one_server_starts_with_one_command_and_grows_by_invitations() {
     assert!(machines.read("log").contains("data/recovery.keys, to offline storage"));
     machines.run("a", "admin registrar write-budget", 0, "20/s");
     machines.run("a", "admin registrar onboard alpha", 1, "give it with --name");
-    machines.run("a", "admin tld create xx", 0, "");
+    machines.run("a", "admin tld create xx --open", 0, "");
     machines.wait_until("the service domain is reserved", || {
         machines.run("a", "admin tld show xx --names --json", 0, "").contains("cluster.toml mentions it")
     });

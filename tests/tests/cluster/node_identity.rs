@@ -223,7 +223,7 @@ fn after_growth_any_leader_notifies_and_the_first_node_repairs_itself() {
 }
 
 fn publish_a_zone(server: &Server) {
-    server.run("admin tld create example --minimum-data", 0);
+    server.run("admin tld create example --open --minimum-data", 0);
     let policy = server.run("admin tld export example", 0);
     let dns = policy.lines().find(|line| line.starts_with("dns = ")).unwrap();
     server.write("example.toml", &policy.replace(dns, r#"dns = { servers = ["ns1.a.test", "ns2.a.test"] }"#));

@@ -43,7 +43,7 @@ pub fn dns(zone: &str, records: &[&str]) -> String {
 
 /// Creates a TLD, and waits until its zone is published.
 pub fn create_tld(registry: &TestCluster, zone: &str, keys: &[(&str, &str)]) {
-    admin(registry, &format!("tld create {zone} --minimum-data"));
+    admin(registry, &format!("tld create {zone} --open --minimum-data"));
     let dns = dns(zone, &[]);
     registry.set_policy(zone, &[keys, &[("dns", dns.as_str())]].concat());
     wait_for(|| {

@@ -23,7 +23,7 @@ fn findings_about_a_zone_go_with_their_remedies() {
         return;
     }
     let registry = signed::start(1, "");
-    admin(&registry, "tld create xx --minimum-data");
+    admin(&registry, "tld create xx --open --minimum-data");
     expect(&registry, &["failure serials:xx: not published", "unknown dnssec:unpublished: xx"]);
     registry.set_policy("xx", &[("dns", signed::dns("xx", &[]).as_str())]);
     expect(&registry, &["failure serials:xx: zone provider add", "unknown validation:xx: does not respond"]);

@@ -104,7 +104,7 @@ fn findings_about_imports_and_users_go_with_their_remedies() {
     assert_refused(&registry, &format!("{contact} Faroes"), "country");
     admin(&registry, &format!("{contact} fo"));
     assert!(admin(&registry, "contact show role-1 --reason test").contains("Tórshavn, FO"));
-    admin(&registry, "tld create yy");
+    admin(&registry, "tld create yy --open");
     admin(&registry, "domain create first.yy --registrar delta --registrant role-1 --reason test");
 
     let users: Vec<Value> = serde_json::from_str(&admin(&registry, "user list --json")).unwrap();
@@ -146,13 +146,13 @@ fn findings_about_growth_go_with_their_remedies() {
 fn escrow_includes_the_zones_inside_a_tld() {
     let Some(agent) = EscrowAgent::start("future-default") else { return };
     let registry = TestCluster::start(1, 0);
-    admin(&registry, "tld create com.example --minimum-data");
+    admin(&registry, "tld create com.example --open --minimum-data");
     expect(&registry, &["warning escrow:example: duty set escrow example"]);
 
     escrow::set_destination(&registry, &agent, "escrow example");
     expect(&registry, &["no escrow:example", "no escrow:com.example"]);
 
-    admin(&registry, "tld create org.example --minimum-data");
+    admin(&registry, "tld create org.example --open --minimum-data");
     registry.wait_until("a later TLD is deposited too", || {
         registry.try_admin(1, &["duty", "show", "deposit", "org.example"]).1.contains("delivered")
     });

@@ -80,7 +80,7 @@ fn the_escrow_cases_pass_for_every_kind_of_registry() {
     let registry = TestCluster::start(1, 0);
     run(&registry, 1, "registrar update beta --maximum-data true", &[]);
     for (index, (tld, option, changes)) in PROFILES.into_iter().enumerate() {
-        run(&registry, 1, &format!("tld create {tld} {option} --roid-suffix ICANNRST"), &[]);
+        run(&registry, 1, &format!("tld create {tld} --open {option} --roid-suffix ICANNRST"), &[]);
         registry.set_policy(tld, &[changes, &[("icann", "true")]].concat());
         fill(&registry, &agent, tld, index + 1);
     }

@@ -18,7 +18,7 @@ fn an_import_reads_ryde_files_and_refuses_damaged_ones() {
     let old = TestCluster::start(1, 0);
     let new = TestCluster::start(1, 0);
     for registry in [&old, &new] {
-        run(registry, 1, "tld create moved --minimum-data --roid-suffix ICANNRST", &[]);
+        run(registry, 1, "tld create moved --open --minimum-data --roid-suffix ICANNRST", &[]);
     }
     let mut session = old.session(1, "alpha");
     for name in ["one.moved", "two.moved"] {

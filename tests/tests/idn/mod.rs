@@ -30,7 +30,8 @@ fn copy_tables(registry: &TestCluster) -> Option<PathBuf> {
 #[track_caller]
 fn apply(registry: &TestCluster, tld: &str, keys: &str) -> String {
     let file = registry.data_dir.join("policy.toml");
-    fs::write(&file, format!("zone = \"{tld}\"\nroid_suffix = \"IDN\"\n{keys}\n")).unwrap();
+    fs::write(&file, format!("zone = \"{tld}\"\nroid_suffix = \"IDN\"\nregistrars = \"all\"\n{keys}\n"))
+        .unwrap();
     apply_policy(registry, &file)
 }
 

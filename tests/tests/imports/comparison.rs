@@ -37,7 +37,7 @@ fn files() -> [(&'static str, String); 5] {
 fn intended_changes_pass_and_every_difference_fails() {
     let fixture = Fixture::start();
     for line in [
-        "tld create moved",
+        "tld create moved --open",
         "host create ns.old.invalid --registrar alpha --reason test",
         "host create ns.idle.invalid --registrar alpha --reason test",
         "domain create user.example --registrar alpha",

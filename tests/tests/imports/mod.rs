@@ -69,7 +69,7 @@ impl Fixture {
 
     /// Creates a TLD with these lines in its policy.
     fn create_tld(&self, name: &str, policy: &str) {
-        self.write("zone.toml", &format!("zone = \"{name}\"\n{policy}\n"));
+        self.write("zone.toml", &format!("zone = \"{name}\"\nregistrars = \"all\"\n{policy}\n"));
         let plan = self.text(0, "tld plan zone.toml");
         let number = plan_number(&plan);
         self.text(0, &format!("tld apply zone.toml --plan {number} --reason test"));

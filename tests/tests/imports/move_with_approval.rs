@@ -7,8 +7,7 @@ use crate::{
 use std::{fs, path::Path};
 use tests::{admin_cli::admin, epp_session::Session, name_servers::are_installed, test_cluster::TestCluster};
 
-const POLICY: &str =
-    "zone = 'xx'\nroid_suffix = 'XX'\ndata = 'minimum'\ndns = { servers = ['a.host.invalid'] }\n";
+const POLICY: &str = "zone = 'xx'\nroid_suffix = 'XX'\nregistrars = 'all'\ndata = 'minimum'\ndns = { servers = ['a.host.invalid'] }\n";
 const APEX: &str = "$TTL 3600\n@ SOA old. old. 2026010101 1 1 1 1\n@ NS old.\n";
 const DELEGATION: &str = "old1 NS a.host.invalid.\n";
 
@@ -91,7 +90,7 @@ fn zone_files_of_bind_are_converted(registry: &TestCluster, dir: &Path) {
 #[test]
 fn the_move_of_an_inner_tld_leaves_the_outer_one_alone_and_can_be_repeated() {
     let fixture = super::Fixture::start();
-    fixture.write("gov.toml", "zone = 'gov.example'\nroid_suffix = 'GOV'");
+    fixture.write("gov.toml", "zone = 'gov.example'\nroid_suffix = 'GOV'\nregistrars = 'all'");
     for name in ["tax", "health"] {
         fixture.write(
             "old/domains.csv",

@@ -97,7 +97,7 @@ fn imports_a_tld_above_linked_hosts() {
             &["ns.nobody.shop, ns1.provider.shop", "tld create shop --adopt-hosts"],
         );
     }
-    fixture.text(0, "tld create shop --adopt-hosts --minimum-data");
+    fixture.text(0, "tld create shop --open --adopt-hosts --minimum-data");
     fixture.text(1, "domain create provider.shop --registrar gamma");
     fixture.create_tld("shop", "redemption_days = 40");
 

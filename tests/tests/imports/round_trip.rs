@@ -158,7 +158,7 @@ fn rows(file: &Path) -> BTreeSet<String> {
 fn documented_commands_import_and_export_a_registry() {
     let registry = TestCluster::start(1, 0);
     let workspace = Workspace::new(&registry);
-    workspace.run("namingo-admin tld create moved --roid-suffix MOVED");
+    workspace.run("namingo-admin tld create moved --open --roid-suffix MOVED");
     write_files(&workspace.path("files"), "moved", 40);
     let output: Vec<String> = commands("Import").iter().map(|line| workspace.run(line)).collect();
     assert_eq!(output.len(), 4, "{output:?}");
@@ -185,7 +185,7 @@ fn documented_commands_import_and_export_a_registry() {
         let line = format!("namingo-admin export {copy} --format {form} --tld {tld} --reason test");
         workspace.run(&line);
     }
-    other.run("namingo-admin tld create moved --roid-suffix MOVED");
+    other.run("namingo-admin tld create moved --open --roid-suffix MOVED");
     let from = workspace.path("thin");
     let from = from.display();
     other.run(&format!("namingo-admin import run {from} --add-registrars --reason test"));
@@ -207,7 +207,7 @@ fn import_resumes_after_client_and_leader_are_killed() {
     let names = 3000;
     {
         let workspace = Workspace::new(&registry);
-        workspace.run("namingo-admin tld create moved --roid-suffix MOVED");
+        workspace.run("namingo-admin tld create moved --open --roid-suffix MOVED");
     }
     let folder = TempDir::new().unwrap();
     let files = folder.path().join("files");
@@ -247,7 +247,7 @@ fn an_import_that_the_last_release_began_resumes() {
     }
     let old = earlier_release(LAST_RELEASE);
     let mut registry = TestCluster::start_released(old.join(THIS_RELEASE), 3);
-    registry.admin(1, &["tld", "create", "moved", "--roid-suffix", "MOVED"]);
+    registry.admin(1, &["tld", "create", "moved", "--open", "--roid-suffix", "MOVED"]);
 
     // Most domains are so large that the size ends a batch, before it has its number of objects.
     let servers = Vec::from_iter((0..10).map(|n| format!("ns{n}.{0}.{0}.{0}.invalid", "a".repeat(60))));
@@ -337,7 +337,7 @@ fn an_import_leaves_live_delegations_alone() {
 fn unreadable_and_missing_objects_are_reported() {
     let registry = TestCluster::start(1, 0);
     let workspace = Workspace::new(&registry);
-    workspace.run("namingo-admin tld create moved --minimum-data");
+    workspace.run("namingo-admin tld create moved --open --minimum-data");
     workspace
         .write("files/domains.csv", "name,expiry,registrar\na.moved,2121-01-01,alpha\nb.moved,never,alpha\n");
     let check = |files: &str, expected: &str| {
@@ -361,8 +361,8 @@ fn tld_export_has_price_classes_and_hosts_of_other_tlds() {
     let registry = TestCluster::start(1, 0);
     let workspace = Workspace::new(&registry);
     for line in [
-        "tld create moved --minimum-data",
-        "tld create stays --minimum-data",
+        "tld create moved --open --minimum-data",
+        "tld create stays --open --minimum-data",
         "domain create a.moved --registrar alpha",
         "domain create b.stays --registrar alpha",
         "host create used.b.stays --registrar alpha --address 192.0.2.1 --reason test",
@@ -377,7 +377,7 @@ fn tld_export_has_price_classes_and_hosts_of_other_tlds() {
 
     let second = TestCluster::start(1, 0);
     let other = Workspace { registry: &second, folder: workspace.folder };
-    other.run("namingo-admin tld create moved --minimum-data");
+    other.run("namingo-admin tld create moved --open --minimum-data");
     other.run("namingo-admin import run copy --reason test");
     assert!(other.run("namingo-admin domain show a.moved").contains("used.b.stays"));
 }
@@ -386,7 +386,7 @@ fn tld_export_has_price_classes_and_hosts_of_other_tlds() {
 fn an_import_warns_of_lifted_holds_and_names_its_next_steps() {
     let registry = TestCluster::start(1, 0);
     let workspace = Workspace::new(&registry);
-    workspace.run("namingo-admin tld create moved --minimum-data");
+    workspace.run("namingo-admin tld create moved --open --minimum-data");
     let domains = "name,created,expiry,registrar,computed_statuses,rgp\n\
         a.moved,2020-01-01,2121-01-01,alpha,serverHold,addPeriod until 2020-01-06T00:00:00Z\n";
     workspace.write("files/domains.csv", domains);

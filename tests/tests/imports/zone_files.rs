@@ -27,8 +27,9 @@ fn a_move_from_a_zone_file_alone_differs_only_in_the_listed_records() {
     let fixture = with_files();
     let records = r#"['@ TXT "v=spf1 -all; (none)"', 'www CNAME web.host.invalid.']"#;
     let dns = format!("dns = {{ servers = ['a.host.invalid'], records = {records} }}");
-    fixture.write("xx.toml", &format!("zone = 'xx'\nroid_suffix = 'XX'\n{dns}"));
-    fixture.write("com.toml", &format!("zone = 'com.xx'\nroid_suffix = 'COMXX'\n{POLICY}"));
+    fixture.write("xx.toml", &format!("zone = 'xx'\nroid_suffix = 'XX'\nregistrars = 'all'\n{dns}"));
+    fixture
+        .write("com.toml", &format!("zone = 'com.xx'\nroid_suffix = 'COMXX'\nregistrars = 'all'\n{POLICY}"));
     let start = "move start xx.zone --policy xx.toml --policy com.toml --reason test";
     assert_has(&fixture.text(1, start), &["give --default-registrar and --default-expiry"]);
 

@@ -17,7 +17,7 @@ pub const FILE: &str = "metrics.txt";
 const OPEN_LABELS: [&str; 7] = ["le", "node", "provider", "registrar", "server", "version", "zone"];
 /// How long background jobs may take to report for the first time.
 const LIMIT: Duration = Duration::from_secs(60);
-const POLICY: &str = "zone = \"golden\"\ndns = { servers = [\"ns.example.net\"] }\n";
+const POLICY: &str = "zone = \"golden\"\nregistrars = \"all\"\ndns = { servers = [\"ns.example.net\"] }\n";
 
 /// Starts a cluster with everything that has metrics: several voters, backups, mail, and a zone with a provider.
 fn start() -> TestCluster {

@@ -31,7 +31,7 @@ fn icann_cases_pass_at_an_edge_that_is_cut_off() {
     }
     let mut registry = registry();
     for (tld, option) in [("thin", "--minimum-data"), ("thick", "--require=admin,tech")] {
-        admin_args(&registry, &["tld", "create", tld, option, "--roid-suffix", "ICANNRST"]);
+        admin_args(&registry, &["tld", "create", tld, "--open", option, "--roid-suffix", "ICANNRST"]);
     }
     registry.set_policy("thin", &[("icann", "true")]);
     registry.set_policy("thick", &[("icann", "true"), ("contact_form", "true")]);

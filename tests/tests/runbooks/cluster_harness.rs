@@ -81,7 +81,7 @@ impl Deployment {
             deployment.json("namingo-admin --data-dir data/cluster keys list")["current"] == 1,
             "the first key is not registered"
         );
-        deployment.run("namingo-admin --data-dir data/cluster tld create example --minimum-data");
+        deployment.run("namingo-admin --data-dir data/cluster tld create example --open --minimum-data");
         deployment.run(
             "echo alpha-secret | namingo-admin --data-dir data/cluster registrar create alpha --name Alpha \
              --password-stdin",

@@ -76,7 +76,8 @@ impl Runner {
         let name = &self.tlds[n].name;
         // The scenarios don't say how long an authInfo is valid.
         let head = format!("zone = \"{name}\"\nroid_suffix = \"Z{n}\"\nauthinfo_days = 0\n");
-        let file = head + &scenario.policy.to_string();
+        let admission = if scenario.policy.contains_key("registrars") { "" } else { "registrars = 'all'\n" };
+        let file = head + admission + &scenario.policy.to_string();
         let plan = match self.call(&PlanPolicy { file: file.clone(), lists: BTreeMap::new() }).unwrap() {
             PolicyPlanned::Plan(plan) => plan.number,
             PolicyPlanned::Mistakes(mistakes) => panic!("{}: {mistakes:?}\n{file}", scenario.id),

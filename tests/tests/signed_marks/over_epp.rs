@@ -101,7 +101,8 @@ impl Launch {
         let row = format!(
             "phase = '{phase}', kind = '{kind}', from = 2023-01-01T00:00:00Z, until = 2023-01-03T00:00:00Z"
         );
-        fs::write(&file, format!("zone = '{tld}'\nphases = [{{ {row} }}]\n{more}\n")).unwrap();
+        fs::write(&file, format!("zone = '{tld}'\nregistrars = 'all'\nphases = [{{ {row} }}]\n{more}\n"))
+            .unwrap();
         apply_policy(&self.cluster, &file);
     }
 

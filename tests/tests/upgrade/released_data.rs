@@ -306,14 +306,14 @@ const COMMANDS: &str = r#"
     undo start --registrar gamma --reason stolen --wait
     registrar create iota --name Iota
     registrar freeze iota --note stolen
-    tld create ke --example ke
+    tld create ke --open --example ke
     tld apply DIR/isle.toml --plan PLAN --reason opening
     domain create hoster.isle --registrar alpha
     domain create customer.isle --registrar beta --ns ns1.hoster.isle --ns ns2.hoster.isle
     tld pause isle --until 2027-01-20T12:00:00Z --reason flood
     role set monitoring --permission cluster.read --reason status
     user add bounces --role bounces --program
-    tld create co.ke --minimum-data
+    tld create co.ke --open --minimum-data
     tld pause ke --until 2027-01-20T12:00:00Z --reason flood
     registrar write-budget --max-writes-per-second 1000
     registrar update iota --max-writes-per-second 5
@@ -355,7 +355,7 @@ const COMMANDS: &str = r#"
 const FILES: [(&str, &str); 10] = [
     (
         "letter.toml",
-        "zone = 'letter'\ndata = 'maximum'\ncontacts = []\nchange_notices = true\n\
+        "zone = 'letter'\nregistrars = 'all'\ndata = 'maximum'\ncontacts = []\nchange_notices = true\n\
          disclosure = [{ who = 'authority', ground = 'crime', fields = ['name'], people = 2, tell = 'later' }]",
     ),
     (
@@ -366,12 +366,12 @@ const FILES: [(&str, &str); 10] = [
     ),
     (
         "isle.toml",
-        "zone = 'isle'\nhosts = 'attributes'\ndelete_at_expiry = true\ntransfer_in_redemption = true\n\
+        "zone = 'isle'\nregistrars = 'all'\nhosts = 'attributes'\ndelete_at_expiry = true\ntransfer_in_redemption = true\n\
          registrant_page = true\nregistrant_authinfo = true",
     ),
     (
         "brand.toml",
-        "zone = 'brand'\ndrop_list = true\ndrop_hour = 14\nphases = [\n\
+        "zone = 'brand'\nregistrars = 'all'\ndrop_list = true\ndrop_hour = 14\nphases = [\n\
          { phase = 'landrush', kind = 'landrush', from = 2027-01-10T12:00:00Z, until = 2090-01-01T00:00:00Z },\n\
          { phase = 'claims', kind = 'claims', from = 2027-01-10T12:00:00Z, until = 2090-06-01T00:00:00Z }]",
     ),
@@ -381,7 +381,7 @@ const FILES: [(&str, &str); 10] = [
     ),
     (
         "shop.toml",
-        "zone = 'shop'\nidn = ['fr.txt']\npending_create_days = 14\npatterns = [{ match = '..', status = 'reserved' }]",
+        "zone = 'shop'\nregistrars = 'all'\nidn = ['fr.txt']\npending_create_days = 14\npatterns = [{ match = '..', status = 'reserved' }]",
     ),
     ("fr.txt", "a-z 0-9 - é"),
     ("icann.password", "secret\n"),

@@ -71,7 +71,7 @@ fn with_writes(registry: &TestCluster, what: &str, date: &str, work: impl FnOnce
 fn a_pause_keeps_expired_names_in_the_zone_and_writes_go_on() {
     let count = env::var("NAMINGO_PAUSED_NAMES").map_or(sized(300, 500_000), |text| text.parse().unwrap());
     let registry = TestCluster::start_with_fixed_clock(1, "2027-03-01T12:00:00Z");
-    admin(&registry, "tld create isle --minimum-data");
+    admin(&registry, "tld create isle --open --minimum-data");
     import(&registry, "isle", count, "2027-03-05T12:00:00Z");
     let expiry = [("at_expiry", "\"hold\""), ("auto_renew_grace_days", "0"), ("expired_hold_days", "10")];
     registry.set_policy("isle", &[&expiry[..], &[("dns", DNS)]].concat());
@@ -110,7 +110,7 @@ fn the_plan_and_doctor_report_own_names() {
     let file = registry.data_dir.join("isle.toml");
     fs::write(
         &file,
-        "zone = 'isle'\nicann = true\ndns = { servers = ['ns1.nic.example', 'ns.x.invalid'] }\n",
+        "zone = 'isle'\nregistrars = 'all'\nicann = true\ndns = { servers = ['ns1.nic.example', 'ns.x.invalid'] }\n",
     )
     .unwrap();
     let plan = admin_args(&registry, &["tld", "plan", file.to_str().unwrap()]);

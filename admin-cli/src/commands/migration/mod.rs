@@ -43,9 +43,9 @@ use config::command_hint;
 use escrow::SourceError;
 use operations::{
     BeginImport, FinishImport, IMPORTS_LISTED_MAX, ImportStepResult, ImportView, ListAccounts,
-    ListImportTlds, ListImports, ListRegistrars, RecordImportStep,
+    ListImportTlds, ListImports, ListRegistrars, ListTlds, RecordImportStep, TldView,
 };
-use registry::import::ImportStep;
+use registry::{import::ImportStep, tld::TldReason};
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 use supplements::Supplements;
@@ -138,10 +138,28 @@ impl ImportCommand {
 
 async fn finish(client: &Client, request: &FinishImport) -> Result<CommandOutput, CliError> {
     let receipt = client.call(request).await?;
-    let mut text = format!("import {} is closed: its TLDs are open for registrations", request.import);
-    // The import is finished, also if this user may not read accounts.
+    let mut text = format!("import {} is finished", request.import);
+    // The import is finished, also if this user may not read TLDs or accounts.
+    text += &tld_states(client, request.import).await.unwrap_or_default();
     text += &missing_accounts(client, request.import).await.unwrap_or_default();
     CommandOutput::new(&receipt, text)
+}
+
+/// Says which TLDs of a finished import are open, and how to open the others.
+async fn tld_states(client: &Client, import: u64) -> Result<String, CliError> {
+    let zones = find_import(client, import).await?.zones;
+    let mut text = String::new();
+    for TldView { name, state, .. } in client.call(&ListTlds {}).await? {
+        if !zones.contains(&name) {
+            continue;
+        }
+        text += &if state.reason == TldReason::NoRegistrars {
+            format!("\n{name} admits no registrar yet. To open it, run `namingo-admin tld open {name}`.")
+        } else {
+            format!("\n{name} is open for registrations.")
+        };
+    }
+    Ok(text)
 }
 
 /// Names the registrars that can't pay in the TLDs of an import.

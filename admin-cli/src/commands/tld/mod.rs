@@ -17,12 +17,12 @@ use crate::{
 use admin::{CallError, Client};
 use clap::{Args, Subcommand};
 use operations::{
-    ApiError, ApiErrorKind, ContactModel, ContactType, CreateTld, DeleteTld, DiffPolicy, LabelView,
-    LabelsChanged, ListLabels, ListPolicyVersions, ListTlds, OPEN_AND_FREE, Open, PauseTld, ReleaseLabels,
+    ApiError, ApiErrorKind, CloseTld, ContactModel, ContactType, CreateTld, DeleteTld, DiffPolicy, LabelView,
+    LabelsChanged, ListLabels, ListPolicyVersions, ListTlds, Open, OpenTld, PauseTld, ReleaseLabels,
     ReservationKind, ReserveLabels, ShowTld, TldStateView, TldView,
 };
 use registry::{
-    tld::{SetupStep, TldReason, TldStatus},
+    tld::{SetupStep, TldReason},
     types::idn::both_forms,
 };
 use serde::Serialize;
@@ -40,12 +40,24 @@ pub enum TldCommand {
     /// Its domains need a registrant, unless you give --minimum-data. To start with a different policy, write a policy
     /// file and use `tld plan`. In that file, set `data = "maximum"`, or domains will have no contacts.
     ///
-    /// Without --closed, the TLD is open at once, and its names are free until it has prices.
+    /// The TLD is closed until `tld open`, so that you can set its prices and reserve names first.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin tld create example --minimum-data\n  \
         namingo-admin tld create test --require admin,tech --roid-suffix TEST\n  \
-        namingo-admin tld create invalid --example nl --closed")]
+        namingo-admin tld create invalid --example nl --open")]
     Create(CreateTldArgs),
+    /// Let registrars register and transfer domains in a closed TLD.
+    ///
+    /// If the TLD has no prices, its names are free.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin tld open example\n  \
+        namingo-admin tld open example --registrar alpha,beta")]
+    Open(OpenTld),
+    /// Stop all registrations and transfers in a TLD.
+    ///
+    /// Registrars can still renew and change their domains. `tld open` admits the same registrars again.
+    #[command(after_long_help = "Example:\n  namingo-admin tld close example --reason \"wrong prices\"")]
+    Close(CloseTld),
     /// Delete a TLD that has no domains and no ledger entries.
     ///
     /// Its reserved, blocked and premium names are deleted with it. Its history stays.
@@ -148,9 +160,9 @@ pub struct CreateTldArgs {
     /// Create it although there are hosts in it. It stays closed until an import has adopted them and is finished
     #[arg(long)]
     adopt_hosts: bool,
-    /// Admit no registrar yet, like `registrars = []` in a policy file. `tld show` lists the steps that open it
+    /// Admit all registrars at once. Its names are free until it has prices
     #[arg(long)]
-    closed: bool,
+    open: bool,
     /// Start from an example policy: nl, cz, ke or gtld. It has no prices
     #[arg(long, value_name = "NAME", conflicts_with_all = ["minimum_data", "require"])]
     example: Option<operations::PolicyExample>,
@@ -191,6 +203,14 @@ impl TldCommand {
         let client = target.client()?;
         match self {
             TldCommand::Create(create) => create.run(&client).await,
+            TldCommand::Open(request) => CommandOutput::receipt(
+                &client.call(&request).await?,
+                &format!("TLD {} admits registrars", both_forms(&request.name)),
+            ),
+            TldCommand::Close(request) => CommandOutput::receipt(
+                &client.call(&request).await?,
+                &format!("TLD {} is closed", both_forms(&request.name)),
+            ),
             TldCommand::Delete(request) => CommandOutput::receipt(
                 &client.call(&request).await?,
                 &format!("TLD {} is deleted", both_forms(&request.name)),
@@ -228,27 +248,19 @@ impl CreateTldArgs {
             roid_suffix,
             name: self.tld,
             adopt_hosts: self.adopt_hosts,
-            closed: self.closed,
+            open: self.open,
             example: None,
         }
         .with_example(self.example);
 
         let receipt = client.call(&create).await?;
 
-        if self.adopt_hosts {
-            let text = format!(
-                "the TLD {} is created (svTRID {}). It stays closed until its import ends: see `namingo-admin import list`",
-                both_forms(&create.name),
-                receipt.svtrid
-            );
-            return CommandOutput::new(&receipt, text);
-        }
-        let state = match self.closed {
-            true => format!(
-                "It is closed: `namingo-admin tld show {}` lists the steps that open it.",
-                create.name
-            ),
-            false => policy::render_warnings(&[OPEN_AND_FREE.to_owned()]),
+        let state = if self.adopt_hosts {
+            "It is closed while its import runs: see `namingo-admin import list`.".to_owned()
+        } else if self.open {
+            "It is open to all registrars.".to_owned()
+        } else {
+            format!("It is closed: `namingo-admin tld show {}` lists the steps that open it.", create.name)
         };
         let name = both_forms(&create.name);
         let about = self.example.map(|example| example.description() + "\n").unwrap_or_default();
@@ -332,9 +344,6 @@ async fn show(
         .with("reserved", &tld.reserved)
         .with("blocked", &tld.blocked)
         .text();
-    if state.is_free && state.status != TldStatus::Closed {
-        text += &policy::render_warnings(&[OPEN_AND_FREE.to_owned()]);
-    }
 
     if !names && options.is_default() {
         return CommandOutput::new(&tld, text);

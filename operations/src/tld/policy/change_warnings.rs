@@ -7,7 +7,7 @@ use registry::{
     billing::{Currency, PriceScope, Promotion, SUNRISE},
     cluster::upgrade::unsafe_defaults,
     host,
-    tld::{self, AtExpiry, Policy, PriceComparison, TldStatus, early_rise},
+    tld::{self, AtExpiry, Policy, PriceComparison, early_rise},
 };
 use std::{cmp::Reverse, collections::BTreeSet};
 use storage::{Read, StorageError, View};
@@ -55,20 +55,6 @@ pub(crate) fn general(old: &Policy, new: &Policy) -> Vec<String> {
         ),
     ];
     all.into_iter().filter(|(is, _)| *is).map(|(_, warning)| warning.to_owned()).collect()
-}
-
-/// The warning for a TLD that registrars can use now, and that has no prices.
-pub const OPEN_AND_FREE: &str = "The TLD is open and free: registrars can take its names at no charge. Add prices to its \
-                                 policy, or close it with registrars = [].";
-
-/// Warns of a TLD that gives names away, now or once its import or its quiet period is over.
-pub(crate) fn open_and_free(policy: &Policy, is_importing: bool, now: Timestamp) -> Option<String> {
-    if policy.is_priced() || policy.admits_nobody() {
-        return None;
-    }
-    let opens_later =
-        is_importing || policy.launch_reason(policy.idn_only, now).status() == TldStatus::Closed;
-    Some(OPEN_AND_FREE.replacen(" is ", if opens_later { " will be " } else { " is " }, 1))
 }
 
 /// Warns that new prices bind: under the contract, no reason shortens the notice of an increase.

@@ -252,7 +252,7 @@ pub(crate) fn write<'l>(
         "# The policy of .{zone}, {when}. To change it, edit this file and see what would change:\n\
          #     namingo-admin tld plan FILE\n\
          # A key that you leave out gets its default, not the value that holds now.\n\
-         # Only these keep their value: {}, and the keys premium and reserved, which name lists in CSV files.\n\
+         # Only these keep their value: registrars, {}, and the keys premium and reserved, which name lists in CSV files.\n\
          zone = \"{zone}\"\n",
         Policy::keys_kept_if_omitted().collect::<Vec<_>>().join(", ")
     );

@@ -1,5 +1,6 @@
 //! A TLD's policy as a file: reading, checking, comparing and applying it.
 
+mod admission;
 mod change_warnings;
 pub(crate) mod diff;
 mod drafts;
@@ -21,7 +22,7 @@ mod stage_long_lists;
 mod state_conflicts;
 mod versions;
 
-pub use change_warnings::OPEN_AND_FREE;
+pub use admission::{CloseTld, OpenTld};
 pub use diff::*;
 pub use examples::PolicyExample;
 pub use file::*;

@@ -1,7 +1,7 @@
 //! Changes a TLD's policy by a file: shows what it would change, then does exactly that, or nothing.
 
 use super::{
-    change_warnings, diff, icann_test_warnings,
+    admission, change_warnings, diff, icann_test_warnings,
     idn_tables::PolicyTables,
     label_list_diff::ListDiff,
     label_lists::{LabelChanges, PolicyLists},
@@ -228,6 +228,7 @@ fn compare(
     let defaults = Policy::for_new_tld();
     let present = old.as_ref().map_or(&defaults, |old| &old.policy);
     file.fill_in(present);
+    file.policy.registrars = admission::admitted_by_file(view, &name, old.as_ref(), &file)?;
     let skipped = super::sandbox_import::adapt(view, &mut file, present)?;
     let mut tables = PolicyTables::read(view, &mut file, old.as_ref().map(|old| &old.policy), table_files)?;
     diagnostics.append(&mut tables.diagnostics);
@@ -282,7 +283,8 @@ fn compare(
     let idn_tables = tables.counts(before);
     let failed_tests = icann_test_warnings::warnings(view, tld_name, new, new_roid_suffix(&command), at)?;
     let left_out = if changes.is_empty() { Vec::new() } else { inner::warnings(view, &command)? };
-    let warnings = [skipped, notices, tables.notices, warnings, failed_tests, left_out].concat();
+    let closed = Vec::from_iter(admission::closed_notice(&name, file));
+    let warnings = [skipped, notices, tables.notices, warnings, failed_tests, left_out, closed].concat();
 
     let data = file.policy.data;
     let contacts = before.is_none_or(|old| old.data != data).then(|| contacts_notice(data).to_owned());
@@ -391,7 +393,6 @@ fn describe_policy(
 ) -> Result<PolicyDescription, ApiError> {
     let Ok(zone) = DomainName::parse(zone) else { return Ok(PolicyDescription::default()) };
     let before = tld::by_name(view, &zone)?;
-    let is_importing = before.as_ref().is_some_and(|tld| tld.import.is_some());
     let old = before.as_ref().map(|tld| &tld.policy);
 
     let releases = labels.frees_names() || old.is_some_and(|old| new.releases_names(old, &zone));
@@ -409,7 +410,6 @@ fn describe_policy(
         change_warnings::publication(view, &zone, old, new)?,
         change_warnings::registered_own_names(view, &zone, old, new)?,
         Vec::from_iter(change_warnings::binding_prices(old, new)),
-        Vec::from_iter(change_warnings::open_and_free(new, is_importing, at)),
     ];
 
     let conflicts = old.map(|old| label_rule_conflicts::find(view, &zone, old, new, tables)).transpose()?;

@@ -66,7 +66,7 @@ pub async fn create(ctx: RequestContext) -> PageResult {
         contacts_required: ROLES.into_iter().filter(is_required).map(ContactType::from).collect(),
         roid_suffix: input.roid_suffix.unwrap_or_else(|| suffix.to_ascii_uppercase()),
         adopt_hosts: false,
-        closed: true,
+        open: false,
         example: None,
     };
     let request = chosen.clone().with_example(PolicyExample::parse(&input.example));

@@ -2,6 +2,7 @@
 //!
 //! These pages may not read tables or add a rule. They show what `registry` and `operations` return.
 
+mod admission;
 mod create;
 mod dns_card;
 pub mod life_card;
@@ -13,8 +14,9 @@ pub mod reserved_names;
 mod setup;
 mod state;
 
+pub use admission::{close, open};
 pub use create::{EXAMPLE_KEY, create, page as create_page};
-pub use setup::{draft_checklist, first_steps, open};
+pub use setup::{draft_checklist, first_steps};
 pub use state::timeline;
 
 use super::domain;
@@ -115,7 +117,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         object.delete_form(ctx.t("tld-delete"), ctx.t("tld-delete-text"));
     }
 
-    setup::add_open_form(&ctx, &mut object, &name, &tld.policy);
+    admission::add_form(&ctx, &mut object, &name, &tld.policy);
     pause::add_form(&ctx, &mut object, &name);
 
     let mut main = Vec::from_iter(setup::checklist(&ctx, &name, &tld.policy)?.map(Block::Card));

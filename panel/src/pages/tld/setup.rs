@@ -1,32 +1,20 @@
-//! The checklists of a closed TLD and of an empty registry, and the form that opens a TLD.
+//! The checklists of a closed TLD and of an empty registry.
 
-use super::{find, path};
+use super::path;
 use crate::{
-    components::{Card, CheckItem, Form, Inline, Line, Section, Severity, Shape},
-    forms::{Reason, Words, form},
-    layout::object_page::ObjectPage,
+    components::{Card, CheckItem, Inline, Line, Section, Severity, Shape},
     page_error::PageError,
-    page_response::PageResult,
     pages::{self, domain},
     request_context::RequestContext,
-    review::preview::{self, Dialog},
     routes::can_open,
 };
-use operations::ReplacePolicy;
 use registry::{
     Command, DomainName, TldId,
     auth::{self, Permission, User},
     registrar,
-    tld::{self, AdmittedRegistrars, Policy, SetupStep},
+    tld::{self, Policy, SetupStep},
     view::{self, DomainFilter},
 };
-
-form! {
-    struct OpenForm {
-        registrars: Words = "key-registrars" => hint("tld-open-registrars-hint"),
-        reason: Reason => hint("reason-audit-hint"),
-    }
-}
 
 /// A step with the texts `setup-KEY` and `setup-KEY-text`. `href` is its form, if the user may open that.
 fn item(ctx: &RequestContext, key: &str, is_done: bool, href: Option<String>) -> CheckItem {
@@ -200,35 +188,4 @@ fn approver_item(ctx: &RequestContext) -> Result<Option<CheckItem>, PageError> {
 
 fn uses_only_cli(user: &User) -> bool {
     user.password.is_none() && !(user.certificates.is_empty() && user.unix_users.is_empty())
-}
-
-/// Adds the form to which the checklist's last step leads.
-pub fn add_open_form(ctx: &RequestContext, object: &mut ObjectPage<'_>, name: &DomainName, policy: &Policy) {
-    if policy.admits_nobody() && can_open(ctx, "/zones/{zone}/rules") {
-        let form = Form::review(ctx, format!("{}/open", path(name)), OpenForm::fields(ctx));
-        object.secondary_form("open", ctx.t("setup-open"), ctx.t("setup-open-text"), form);
-    }
-}
-
-pub async fn open(ctx: RequestContext) -> PageResult {
-    let (name, tld) = find(&ctx)?;
-    // An outdated form must not replace the registrars that a colleague has admitted.
-    if !tld.policy.admits_nobody() {
-        return Err(PageError::Invalid(ctx.t("tld-open-already")));
-    }
-
-    let title = ctx.t_args("tld-open-title", &[("name", domain::unicode(&name).into())]);
-    let mut dialog = Dialog::new(title, ctx.t("setup-open"), path(&name));
-    if !tld.policy.is_priced() {
-        dialog = dialog.acknowledge(ctx.t("tld-open-free-acknowledgement"));
-    }
-
-    let OpenForm { registrars, reason } = OpenForm::parse(&ctx)?;
-    let registrars = match registrars.is_empty() {
-        true => AdmittedRegistrars::All,
-        false => AdmittedRegistrars::These(registrars.into_iter().map(Into::into).collect()),
-    };
-    let request =
-        ReplacePolicy { tld: name.to_string(), policy: Policy { registrars, ..tld.policy }, reason };
-    preview::propose(&ctx, request, dialog, None).await
 }

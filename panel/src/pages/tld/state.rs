@@ -28,21 +28,17 @@ pub fn badge(ctx: &RequestContext, state: &TldState) -> Inline {
     }
 }
 
-/// Says why a TLD is not simply open, and what comes next. Staff are warned if it gives names away.
+/// Says why a TLD is not simply open, and what comes next.
 pub fn banner(ctx: &RequestContext, state: &TldState) -> Option<Banner> {
     let status = state.reason.status();
     let next = state.next.map(|(at, reason)| {
         let args = [("date", ctx.texts.first_day(at).into()), ("what", reason_text(ctx, reason).into())];
         ctx.t_args("tld-next", &args)
     });
-    let is_given_away = ctx.is_staff() && state.is_free && status != TldStatus::Closed;
-    if status == TldStatus::Open && next.is_none() && !is_given_away {
+    if status == TldStatus::Open && next.is_none() {
         return None;
     }
-
-    let severity = if is_given_away { Severity::Warn } else { Severity::Info };
-    let text = Line::from(is_given_away.then(|| ctx.t("tld-open-and-free"))).and(next);
-    Some(Banner::new(severity, reason_text(ctx, state.reason), text))
+    Some(Banner::new(Severity::Info, reason_text(ctx, state.reason), Line::from(next)))
 }
 
 /// The periods from now until all phases are over, with the gaps between them. `None`: no phase is ahead.

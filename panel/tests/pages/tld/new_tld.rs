@@ -73,7 +73,7 @@ async fn opening_without_prices_takes_an_acknowledgement_and_an_approval() {
     harness.create_tld("live", policy);
 
     let review = harness.post(STAFF, "/zones/live/open", &[("registrars", "alpha"), REASON]).await;
-    assert_has(&review, &["open and free"]);
+    assert_has(&review, &["Open it without prices"]);
     assert_eq!(confirm(&harness, STAFF, &review).await.status, 422);
     let ticket = hidden_field(&review, "ticket");
     harness.post(STAFF, "/apply", &[("ticket", ticket.as_str()), ("acknowledged", "yes")]).await;
@@ -82,7 +82,24 @@ async fn opening_without_prices_takes_an_acknowledgement_and_an_approval() {
 
     handling::confirm(&harness, "finance", "/approvals/1", &[("say", "grant")]).await;
     assert_eq!([order("alpha-owner").await, order("beta-owner").await], [200, 422]);
-    assert_has(&harness.get(STAFF, "/zones/live").await, &["get its domains for free"]);
+}
+
+#[tokio::test]
+async fn a_tld_that_was_closed_opens_to_the_same_registrars() {
+    let harness = Harness::new();
+    let registrars = AdmittedRegistrars::These(vec!["alpha".into()]);
+    harness.create_tld("live", Policy { registrars: registrars.clone(), ..Policy::default() });
+
+    assert_has(&harness.get(STAFF, "/zones/live?form=close").await, &["action=\"/zones/live/close\""]);
+    handling::confirm(&harness, STAFF, "/zones/live/close", &[REASON]).await;
+    handling::confirm(&harness, "finance", "/approvals/1", &[("say", "grant")]).await;
+    assert!(harness.tld("live").policy.admits_nobody());
+    assert_has(&harness.post(STAFF, "/zones/live/close", &[REASON]).await, &["already closed"]);
+
+    let ticket = hidden_field(&harness.post(STAFF, "/zones/live/open", &[REASON]).await, "ticket");
+    harness.post(STAFF, "/apply", &[("ticket", ticket.as_str()), ("acknowledged", "yes")]).await;
+    handling::confirm(&harness, "finance", "/approvals/2", &[("say", "grant")]).await;
+    assert_eq!(harness.tld("live").policy.registrars, registrars);
 }
 
 #[tokio::test]

@@ -11,7 +11,10 @@ use serde_json::json;
 
 async fn start() -> Node {
     let node = Node::start().await;
-    node.request::<CreateTld>(json!({"name": "example", "model": "minimum", "roid_suffix": "EXAMPLE"})).await;
+    node.request::<CreateTld>(
+        json!({"name": "example", "open": true, "model": "minimum", "roid_suffix": "EXAMPLE"}),
+    )
+    .await;
     node.create_registrars(&["alpha", "beta"]).await;
     node.register("shop.example").await;
     node

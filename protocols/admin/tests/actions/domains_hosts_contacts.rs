@@ -12,7 +12,8 @@ use serde_json::json;
 async fn start() -> Node {
     let node = Node::start().await;
     for (zone, model) in [("example", "minimum"), ("test", "maximum")] {
-        node.request::<CreateTld>(json!({"name": zone, "model": model, "roid_suffix": "TEST"})).await;
+        node.request::<CreateTld>(json!({"name": zone, "open": true, "model": model, "roid_suffix": "TEST"}))
+            .await;
     }
     node.create_registrars(&["alpha", "beta"]).await;
     node

@@ -42,7 +42,7 @@ async fn dry_runs_warn_of_what_would_cost_customers_their_names() {
     assert!(no_account.contains("billing account beta USD") && no_account.ends_with(": 1."), "{no_account}");
     assert!(expired.contains(": late.xx. "), "{expired}");
 
-    put(&node, FREE).await;
+    put(&node, &format!("{FREE}registrars = 'all'")).await;
     node.request::<SetAccount>(account("beta")).await;
     node.request::<RenewDomain>(json!({ "name": "late.xx", "reason": "insolvent" })).await;
     assert_eq!(node.client.preview(&move_all).await.unwrap().warnings, Vec::<String>::new());

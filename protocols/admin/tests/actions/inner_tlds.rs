@@ -9,7 +9,7 @@ use serde_json::json;
 
 async fn with_inner_tlds(node: Node) -> Node {
     for name in ["xx", "co.xx", "or.xx", "axx"] {
-        put(&node, &format!("zone = '{name}'")).await;
+        put(&node, &format!("zone = '{name}'\nregistrars = 'all'")).await;
     }
     node
 }

@@ -20,7 +20,7 @@ async fn start() -> Node {
         contacts_required: vec![],
         roid_suffix,
         adopt_hosts: false,
-        closed: false,
+        open: true,
         example: None,
     };
     node.client.call(&create).await.unwrap();
@@ -186,7 +186,7 @@ async fn plan_shows_price_notices_and_requirements() {
 #[tokio::test]
 async fn policy_file_creates_a_tld() {
     let node = start().await;
-    let file = "zone = \"swift\"\nroid_suffix = \"SWIFT\"\ncreate_years = [1, 5]\nmax_years = 5\n";
+    let file = "zone = \"swift\"\nroid_suffix = \"SWIFT\"\nregistrars = \"all\"\ncreate_years = [1, 5]\nmax_years = 5\n";
     let planned = plan(&node, file).await;
     assert!(planned.is_new && planned.changes.len() == 2, "{planned:?}");
     assert!(matches!(apply(&node, file, &planned.number).await, Ok(PolicyApplied::Done { .. })));
@@ -310,20 +310,19 @@ async fn example_files_create_tlds_with_prices_and_lists() {
 async fn a_plan_warns_of_open_times_in_a_launch_and_says_how_to_close_them() {
     let node = start().await;
     let file = r#"zone = "launch"
+        registrars = "all"
         phases = [
           { phase = "landrush", from = 2027-04-01T00:00:00Z, until = 2027-05-01T00:00:00Z },
           { phase = "sunrise", from = 2027-02-01T00:00:00Z, until = 2027-03-01T00:00:00Z },
         ]"#;
     let warnings = plan(&node, file).await.thoughts;
-    let [before, between, free] = &warnings[..] else { panic!("{warnings:?}") };
-    assert!(free.starts_with("The TLD is open and free"), "{free}");
+    let [before, between] = &warnings[..] else { panic!("{warnings:?}") };
     assert!(before.starts_with("The TLD is open from now until sunrise begins"), "{before}");
     assert!(between.starts_with("The TLD is open from 2027-03-01T00:00:00Z until landrush"), "{between}");
     let rows = [before, between].map(|warning| warning.split_once("phases: ").unwrap().1).join(", ");
     let file = file.replace('[', &format!("[{rows},"));
     let closed = plan(&node, &file).await;
-    let [free] = &closed.thoughts[..] else { panic!("{closed:?}") };
-    assert!(free.starts_with("The TLD will be open and free"), "{free}");
+    assert!(closed.thoughts.is_empty(), "{closed:?}");
     apply(&node, &file, &closed.number).await.unwrap();
     let view = node.backend.store().view();
     let alpha = crate::actions::domain_lifecycle::actor(&node, "alpha");
@@ -345,7 +344,6 @@ async fn a_plan_says_that_prices_bind_under_the_contract_with_icann() {
             icann,
             "{warnings}"
         );
-        assert!(!warnings.contains("open and free"), "{warnings}");
     }
 }
 

@@ -30,6 +30,9 @@ pub enum AdmittedRegistrars {
 }
 
 impl AdmittedRegistrars {
+    /// Closes the TLD.
+    pub const NOBODY: AdmittedRegistrars = AdmittedRegistrars::These(Vec::new());
+
     pub fn admits(&self, handle: &str) -> bool {
         match self {
             AdmittedRegistrars::All => true,

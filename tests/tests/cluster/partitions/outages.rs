@@ -27,7 +27,7 @@ fn cluster(tlds: &[&str], services: &[(&str, u16)]) -> TestCluster {
     assert!(registry.stop());
     registry.start_node(1);
     for tld in tlds {
-        admin_args(&registry, &["tld", "create", tld, "--minimum-data", "--roid-suffix", "X"]);
+        admin_args(&registry, &["tld", "create", tld, "--open", "--minimum-data", "--roid-suffix", "X"]);
         registry.set_policy(tld, &[("rdap_search", "\"everybody\"")]);
         registry.session(1, "alpha").register(&format!("shop.{tld}"));
     }
@@ -248,7 +248,7 @@ fn a_partition_that_is_down_or_behind_denies_nothing_and_affects_no_other() {
     assert!(setup.north.data_dir.join("run/south/node-2.sock").exists());
     setup.settle_disputed_tld();
     setup.drain_through_one_cluster_and_undrain_through_the_other();
-    admin_args(&setup.south, &["tld", "create", "zz", "--minimum-data"]);
+    admin_args(&setup.south, &["tld", "create", "zz", "--open", "--minimum-data"]);
     setup.north.wait_until("the new TLD is served", || setup.edge.das("new.zz") == "free");
     assert_eq!(setup.edge.partitions()[1]["problems"]["zz"], "unlisted");
 

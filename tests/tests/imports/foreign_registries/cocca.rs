@@ -10,7 +10,7 @@ const FILES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/imports/foreign_
 #[test]
 fn imports_a_cocca_export() {
     let registry = TestCluster::start_with_fixed_clock(1, NOW);
-    admin(&registry, "tld create moved");
+    admin(&registry, "tld create moved --open");
     let folder = TempDir::new().unwrap();
     assert_data_loss_fails(&registry, folder.path());
 

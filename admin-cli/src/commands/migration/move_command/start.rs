@@ -171,7 +171,7 @@ impl StartArgs {
                 roid_suffix,
                 // this opens an import in the same command
                 adopt_hosts: true,
-                closed: false,
+                open: false,
                 example: None,
             });
         }
