@@ -3,14 +3,11 @@
 use super::{DoctorCheck::OwnNames, DoctorFinding, FindingStatus, Observations};
 use registry::{
     DomainName, domain, host, registrar,
-    tld::{self, Tld},
+    tld::{self, OPERATIONS_LABELS, Tld},
     view::{self, DasStatus},
 };
 use std::collections::BTreeMap;
 use storage::{StorageError, View};
-
-/// The labels that section 3.1 of Specification 5 keeps for the registry's operations.
-const OPERATIONS_LABELS: [&str; 4] = ["nic", "rdds", "whois", "www"];
 
 pub(super) fn check(view: &View, seen: &Observations) -> Result<Vec<DoctorFinding>, StorageError> {
     let mut findings = Vec::new();

@@ -67,7 +67,7 @@ impl fmt::Display for Override {
         match self.kind {
             OverrideKind::Reserved => f.write_str("reserved: only staff can register it"),
             OverrideKind::Token => f.write_str("reserved: registrars need an allocation token"),
-            OverrideKind::OwnName => f.write_str("reserved: the registry's own DNS records use it"),
+            OverrideKind::OwnName => f.write_str("reserved for the registry's own DNS records and services"),
             OverrideKind::LeftoverDependents => {
                 f.write_str("reserved: other domains may still have name servers below it")
             }

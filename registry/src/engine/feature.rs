@@ -289,6 +289,7 @@ features! {
     DeadlinesAwaitMail = 10, "A deadline that a mail announces starts when the mail server takes that mail.";
     UnfreezeDeletesWebhooks = 10, "Lifting a freeze with a new password deletes the registrar's webhook endpoints.";
     ReservationsKeepNotes = 10, "A name that is reserved or blocked without a note keeps the note that it has.";
+    OperationsNamesReserved = 10, "With `icann = true`, the names nic, rdds, whois and www are reserved for staff.";
     RegistrarsKeepAnOwner = 10, "The last of a registrar's users who can manage users can't give that up.";
     RedemptionOutlastsSuspension = 10, "A redemption period does not end while the domain's registrar is suspended or frozen.";
     EndedMonthsKeepTheirTax = 10,

@@ -1,9 +1,12 @@
-//! The domains on which the registry's zones depend. Whoever registered one could answer for a whole TLD.
+//! The domains on which the registry's zones and services depend. Whoever registered one could answer for a whole TLD.
 
 use super::{DnsPolicy, Tld, TldCache};
 use crate::{DomainName, Feature, engine::tables::TLD};
 use std::collections::BTreeSet;
 use storage::{Read, StorageError};
+
+/// The labels that section 3.1 of Specification 5 of ICANN's registry agreement keeps for the registry's operations.
+pub const OPERATIONS_LABELS: [&str; 4] = ["nic", "rdds", "whois", "www"];
 
 impl DnsPolicy {
     /// Its servers, the domain of its mailbox, and the owners and targets of its records.
@@ -40,8 +43,15 @@ pub fn own_names(
     Ok(dns.mentioned_names(zone).iter().filter_map(registrable).collect())
 }
 
-/// Whether only staff can register a name in `tld`, because a `dns` key mentions it.
+/// Whether only staff can register a name in `tld`, because a `dns` key mentions it or ICANN's contract keeps it.
 pub fn is_own_name(db: &impl Read, tld: &Tld, name: &DomainName) -> Result<bool, StorageError> {
+    if tld.policy.icann
+        && OPERATIONS_LABELS.contains(&name.label())
+        && Feature::OperationsNamesReserved.is_on(db)?
+    {
+        return Ok(true);
+    }
+
     let name = name.as_str().as_bytes();
     Ok(tld.policy.dns.has_records_in(name)
         || db.cached(TLD.meta(), TldCache::load)?.is_mentioned(name)

@@ -124,11 +124,8 @@ fn the_plan_and_doctor_report_own_names() {
         own.map(|it| format!("{} {}", it["subject"].as_str().unwrap(), it["status"].as_str().unwrap()))
             .collect::<Vec<_>>()
     };
-    let free = ["nic.isle", "rdds.isle", "whois.isle", "www.isle"].map(|name| format!("{name} warning"));
-    let others = ["isle ok", "isle/ns1.nic.example warning", "nic.example warning"].map(String::from);
-    assert_eq!(findings(), [&others[..], &free].concat());
+    assert_eq!(findings(), ["isle ok", "isle/ns1.nic.example warning", "nic.example warning"]);
 
-    admin(&registry, "tld reserve isle nic rdds whois www");
     admin(&registry, "domain exempt nic.example --reason ours");
     registry.set_policy("isle", &[("dns", "{ servers = ['ns1.nic.example 192.0.2.1', 'ns.x.invalid'] }")]);
     assert_eq!(findings(), ["isle ok"]);

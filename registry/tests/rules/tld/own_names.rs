@@ -9,7 +9,7 @@ use crate::{
 use registry::{
     Refusal,
     domain::DomainCreate,
-    tld::{DnsPolicy, Policy},
+    tld::{DataModel, DnsPolicy, Policy, TldCreate},
     view::{self, DasStatus},
     zone::{self, ZoneFollower},
 };
@@ -34,6 +34,21 @@ fn every_name_in_any_dns_key_reserves_its_domain() {
     fixture.done(&operator().with_reason("ours"), create(by_staff));
     set_dns(&fixture, "test", dns("example"));
     fixture.done(&BETA, create(domain("post.example")));
+}
+
+#[test]
+fn a_contract_with_icann_reserves_the_names_for_operations() {
+    let fixture = Fixture::new();
+    let gtld = new_tld("gtld", DataModel::Minimum, &[], "GTLD");
+    fixture.operate(create_tld(TldCreate { policy: Policy { icann: true, ..gtld.policy }, ..gtld }));
+
+    for label in ["nic", "rdds", "whois", "www"] {
+        let own = format!("{label}.gtld");
+        assert!(matches!(fixture.refused(&BETA, create(domain(&own))), Refusal::Reserved { .. }), "{own}");
+        fixture.done(&BETA, create(domain(&format!("{label}.example"))));
+    }
+    let by_staff = DomainCreate { sponsor: Some("alpha".into()), ..domain("nic.gtld") };
+    fixture.done(&operator().with_reason("ours"), create(by_staff));
 }
 
 #[test]
