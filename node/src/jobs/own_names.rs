@@ -7,7 +7,7 @@ use super::{JobError, Jobs};
 use job::JobSpec;
 use registry::{
     Command, DomainName, domain,
-    tld::{self, NameLocation, ReservationType, ReserveLabel},
+    tld::{self, NameLocation, ReserveLabel},
 };
 use std::collections::BTreeSet;
 use storage::{StorageError, View};
@@ -26,7 +26,7 @@ impl Jobs {
 
     async fn reserve_domains_of(&self, hosts: &BTreeSet<DomainName>) -> Result<(), JobError> {
         for host in hosts {
-            let reservation = missing_reservation(&self.cluster.store().view(), host)?;
+            let reservation = reservation_for(&self.cluster.store().view(), host)?;
             if let Some(reservation) = reservation {
                 self.execute(Command::ReserveLabel(reservation)).await?;
             }
@@ -36,23 +36,14 @@ impl Jobs {
 }
 
 /// `None` if the host's domain is in no TLD of this registry, or if no registrar could register it.
-fn missing_reservation(view: &View, host: &DomainName) -> Result<Option<ReserveLabel>, StorageError> {
+fn reservation_for(view: &View, host: &DomainName) -> Result<Option<ReserveLabel>, StorageError> {
     let Some(name) = tld::locate(view, host)?.registrable() else { return Ok(None) };
-    let NameLocation::Registrable { tld_name, tld, .. } = tld::locate(view, &name)? else { return Ok(None) };
 
     // An import may still bring the domain, or its own reservation.
-    if tld.import.is_some() || domain::by_name(view, &name)?.is_some() {
+    let is_importing =
+        matches!(tld::locate(view, &name)?, NameLocation::Registrable { tld, .. } if tld.import.is_some());
+    if is_importing || domain::by_name(view, &name)?.is_some() {
         return Ok(None);
     }
-    let is_listed = tld::label_entry(view, &tld, &name)?.is_some_and(|entry| entry.kind.is_some());
-    if is_listed || tld::is_own_name(view, &tld, &name)? {
-        return Ok(None);
-    }
-
-    Ok(Some(ReserveLabel {
-        tld: tld_name.to_string(),
-        label: name.label().to_owned(),
-        kind: ReservationType::Reserved,
-        note: NOTE.to_owned(),
-    }))
+    tld::missing_reservation(view, &name, NOTE.to_owned())
 }

@@ -2,12 +2,7 @@
 //! other one can buy it.
 
 use super::{LostChange, LostKind};
-use crate::{
-    Command, DomainName,
-    domain::Domain,
-    registrar,
-    tld::{self, NameLocation, ReservationType, ReserveLabel},
-};
+use crate::{Command, DomainName, domain::Domain, registrar, tld};
 use storage::{StorageError, View};
 
 /// `None` if no registrar could register the name in the restored state.
@@ -17,20 +12,9 @@ pub(super) fn reserve(
     name: &DomainName,
     domain: &Domain,
 ) -> Result<Option<LostChange>, StorageError> {
-    let NameLocation::Registrable { tld_name, tld, .. } = tld::locate(restored, name)? else {
-        return Ok(None);
-    };
-    if tld::label_entry(restored, &tld, name)?.is_some_and(|entry| entry.kind.is_some()) {
-        return Ok(None);
-    }
-
     let sponsor = registrar::handle_of(lost, domain.sponsor)?;
-    let reserve = ReserveLabel {
-        tld: tld_name.to_string(),
-        label: name.label().to_owned(),
-        kind: ReservationType::Reserved,
-        note: format!("{sponsor} had this domain before a restore"),
-    };
+    let note = format!("{sponsor} had this domain before a restore");
+    let Some(reserve) = tld::missing_reservation(restored, name, note)? else { return Ok(None) };
     let object = format!("{name}: reserved for {sponsor}");
     Ok(Some(LostChange::repeatable(LostKind::Hold, object, Command::ReserveLabel(reserve))))
 }
