@@ -106,7 +106,11 @@ fn at(element: &'static str, text: impl fmt::Display) -> OffendingElement {
 const REWORDED: &[(&str, &str)] = &[
     ("is no proposal any more", "is no longer proposed"),
     ("was proposed anew meanwhile", "was replaced by a newer proposal"),
-    ("the journal names people", "the journal refers to users by name"),
+    // Usernames are shared by all registrars, and none may learn who works for another.
+    (
+        "somebody has it, or had it; the journal names people, so names are never used again",
+        "it is not available",
+    ),
     ("it is not the person's", "it does not belong to this user"),
     ("it stands for a person already", "it already belongs to a user"),
     ("people of registrars", "users of registrars"),

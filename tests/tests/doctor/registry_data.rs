@@ -92,7 +92,11 @@ fn findings_about_imports_and_users_go_with_their_remedies() {
         "registrar onboard delta --name Delta --currency CHF",
         "no TLD has prices in CHF",
     );
-    assert_refused(&registry, "registrar onboard delta --name Delta --user omega-owner", "somebody has it");
+    assert_refused(
+        &registry,
+        "registrar onboard delta --name Delta --user omega-owner",
+        "it is not available",
+    );
     let onboard =
         "registrar onboard delta --name Delta --email ops@delta.example --currency dkk --limit 75.00 --json";
     let delta: Value = serde_json::from_str(&admin(&registry, onboard)).unwrap();

@@ -1,6 +1,6 @@
 //! Invitations without mail, and what users change themselves.
 
-use crate::harness::{Harness, TestResponse, hidden_field};
+use crate::harness::{Harness, TestResponse, assert_has, assert_lacks, hidden_field};
 use registry::{Timestamp, auth::TotpSecret};
 use std::time::UNIX_EPOCH;
 
@@ -155,4 +155,13 @@ async fn an_owner_sees_where_an_invitation_would_go_and_can_remove_that_address(
     let review = harness.post("alpha-owner", "/people/nina/remove-email", &[]).await;
     harness.post("alpha-owner", "/apply", &[("ticket", &hidden_field(&review, "ticket"))]).await;
     assert!(!names_thief().await);
+}
+
+#[tokio::test]
+async fn a_taken_username_is_only_called_not_available() {
+    let harness = Harness::new();
+    let refused =
+        harness.post("alpha-owner", "/people/new", &[("name", "beta-owner"), ("role", "reader")]).await;
+    assert_has(&refused, &["it is not available"]);
+    assert_lacks(&refused, &["somebody"]);
 }
