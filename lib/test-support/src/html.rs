@@ -15,7 +15,7 @@ pub struct HtmlField {
     /// What a browser would send; `None` for a box that is not checked.
     pub value: Option<String>,
     pub is_required: bool,
-    /// The values of a select's options.
+    /// The values of a select's options, or that of a radio button.
     pub options: Vec<String>,
 }
 
@@ -80,8 +80,11 @@ fn fields(html: &str) -> Vec<HtmlField> {
         let (tag, rest) = rest.split_once('>')?;
         let content = || rest.split(&format!("</{element}>")).next();
         let kind = attribute(tag, "type").unwrap_or_else(|| element.to_owned());
-        let tags =
-            if element == "select" { content()?.split("<option").skip(1).collect() } else { Vec::new() };
+        let tags = match kind.as_str() {
+            "select" => content()?.split("<option").skip(1).collect(),
+            "radio" => vec![tag],
+            _ => Vec::new(),
+        };
         let options: Vec<String> = tags.iter().filter_map(|tag| attribute(tag, "value")).collect();
         let value = match kind.as_str() {
             "select" => {

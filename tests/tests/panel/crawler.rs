@@ -298,6 +298,11 @@ impl Crawler<'_> {
         {
             return Some(value.replace("NUMBER", &number.to_string()).replace("{DATE}", &FUTURE_DATE));
         }
+        // No role is preselected, so the first is chosen.
+        if field.name == "role" && field.kind == "radio" {
+            let first = form.fields.iter().find(|other| other.name == field.name)?;
+            return if first.options == field.options { field.options.first().cloned() } else { None };
+        }
         let given =
             field.value.clone().or_else(|| (field.name == "acknowledged").then(|| "yes".to_owned()))?;
         if !given.is_empty() || field.kind == "hidden" {

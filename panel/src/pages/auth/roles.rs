@@ -1,7 +1,7 @@
 //! Roles and their permissions. Staff can change the default roles and add their own.
 
 use crate::{
-    components::{Button, Card, Cell, Column, Field, Form, Inline, Line, Page, Section, Table},
+    components::{Button, Card, Cell, Column, Field, Form, Inline, Line, Page, PickerOption, Section, Table},
     forms::{self, Checkbox, Optional, Options, Text, form},
     history::History,
     layout::object_page::ObjectPage,
@@ -38,15 +38,27 @@ pub fn translate(ctx: &RequestContext, word: &str) -> String {
     ctx.texts.find(&format!("role-{word}"), &[]).unwrap_or_else(|| word.to_owned())
 }
 
-/// The roles for a tenant's users. A role without permissions is not offered.
-pub fn options(ctx: &RequestContext, is_staff: bool) -> Result<Options, PageError> {
+/// The roles for a tenant's users, each with what it allows. A role without permissions is not offered.
+pub fn described_options(ctx: &RequestContext, is_staff: bool) -> Result<Vec<PickerOption>, PageError> {
     let mut all = Vec::new();
     for (word, role) in auth::roles(&ctx.view)? {
-        if role.is_staff() == is_staff && !auth::permissions(&ctx.view, role)?.is_empty() {
-            all.push((word.clone(), translate(ctx, &word)));
+        let permissions = auth::permissions(&ctx.view, role)?;
+        if role.is_staff() != is_staff || permissions.is_empty() {
+            continue;
         }
+        let hint = if role == Role::Administrator {
+            ctx.t("role-all")
+        } else {
+            Vec::from_iter(permissions.into_iter().map(|it| permission_label(ctx, it))).join(" · ")
+        };
+        all.push(PickerOption { text: translate(ctx, &word), value: word, hint });
     }
     Ok(all)
+}
+
+/// The same roles, with only their names.
+pub fn options(ctx: &RequestContext, is_staff: bool) -> Result<Options, PageError> {
+    Ok(described_options(ctx, is_staff)?.into_iter().map(|option| (option.value, option.text)).collect())
 }
 
 pub fn permission_label(ctx: &RequestContext, permission: Permission) -> String {

@@ -4,10 +4,10 @@ use super::{known_credentials, roles};
 use crate::{
     auth::login,
     components::{
-        Alert, Block, Button, Card, Cell, Column, Field, Form, Inline, Line, Page, Property, Section,
-        Severity, Shape, Table,
+        Alert, Block, Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, PickerOption,
+        Property, Section, Severity, Shape, Table,
     },
-    forms::{self, Checkbox, Email, Optional, Options, StaffReason, Text, form},
+    forms::{self, Checkbox, Email, Filled, Optional, Options, StaffReason, Text, form},
     history::History,
     i18n::Texts,
     layout::object_page::ObjectPage,
@@ -34,10 +34,10 @@ use registry::{
 };
 
 form! {
-    struct InviteForm(ctx, roles: Options) {
+    struct InviteForm(ctx, options: Vec<PickerOption>) {
         name: Text = "user-name" => hint("person-name-hint").required(),
         email: Optional<Email> = "accounts-email" => hint(invitation_hint(ctx)),
-        role: Text => select(roles),
+        role: Filled => kind(FieldKind::Picker { options, search: None }),
         language: Optional = "accounts-language" => select(languages(ctx)),
         reason: StaffReason => hint("reason-general-hint"),
     }
@@ -352,7 +352,7 @@ fn new_path(employer: Option<&str>) -> String {
 
 pub fn new_page(ctx: &RequestContext) -> Result<Page, PageError> {
     let employer = employer(ctx)?;
-    let fields = InviteForm::fields(ctx, roles::options(ctx, employer.is_none())?);
+    let fields = InviteForm::fields(ctx, roles::described_options(ctx, employer.is_none())?);
     let (back, text) = match employer.as_deref().filter(|_| ctx.is_staff()) {
         Some(handle) => (crate::pages::registrar::path(handle), handle.to_owned()),
         None => ("/people".into(), ctx.t("menu-people")),

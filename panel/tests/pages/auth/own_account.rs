@@ -165,3 +165,16 @@ async fn a_taken_username_is_only_called_not_available() {
     assert_has(&refused, &["it is not available"]);
     assert_lacks(&refused, &["somebody"]);
 }
+
+#[tokio::test]
+async fn an_invitation_preselects_no_role_and_describes_each() {
+    let harness = Harness::new();
+    for (user, role) in [("alpha-owner", "owner"), ("administrator", "administrator")] {
+        let form = harness.get(user, "/people/new").await;
+        let unchecked = format!("type=\"radio\" name=\"role\" value=\"{role}\">");
+        assert_has(&form, &[unchecked.as_str(), "View balances and invoices"]);
+
+        let refused = harness.post(user, "/people/new", &[("name", "nina"), ("reason", "hired")]).await;
+        assert_has(&refused, &["This field is required"]);
+    }
+}
