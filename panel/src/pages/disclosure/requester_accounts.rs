@@ -2,7 +2,7 @@
 
 use crate::{
     components::{Button, Card, Cell, Column, Form, Inline, Page, Property, Section, Severity, Shape, Table},
-    forms::{Email, FieldType, Invalid, OrShow, Parsed, Reason, Text, form},
+    forms::{Email, FieldType, Filled, Invalid, Options, OrShow, Parsed, Reason, Text, form},
     layout::object_page::ObjectPage,
     page_error::PageError,
     page_response::PageResult,
@@ -23,9 +23,9 @@ const TOKEN_BYTES: usize = 16;
 const KINDS: [RequesterKind; 3] = [RequesterKind::Authority, RequesterKind::Csirt, RequesterKind::Dispute];
 
 form! {
-    struct AccountForm {
+    struct AccountForm(ctx) {
         name: Text = "requester-name" => hint("requester-name-hint").required(),
-        kind: Text => select_words("who-{}", KINDS).required(),
+        kind: Filled => select(kinds(ctx)),
         organisation: Text => hint("requester-organisation-hint").required(),
         person: Text = "requester-person" => required(),
         email: Email => required(),
@@ -71,6 +71,12 @@ fn offered_token(ctx: &RequestContext) -> String {
 
 fn path(name: &str) -> String {
     format!("{LIST_PATH}/{name}/change")
+}
+
+/// The first option is empty, so that nobody gets the access of an authority by omission.
+fn kinds(ctx: &RequestContext) -> Options {
+    let all = KINDS.map(|kind| (kind.to_string(), kind_label(ctx, kind)));
+    [(String::new(), String::new())].into_iter().chain(all).collect()
 }
 
 pub fn kind_label(ctx: &RequestContext, kind: RequesterKind) -> String {

@@ -178,3 +178,9 @@ async fn an_invitation_preselects_no_role_and_describes_each() {
         assert_has(&refused, &["This field is required"]);
     }
 }
+
+#[tokio::test]
+async fn a_new_requester_is_no_authority_by_omission() {
+    let form = Harness::new().get("administrator", "/requesters/new").await;
+    assert_has(&form, &["<option value=\"\" selected></option><option value=\"authority\">"]);
+}
