@@ -5,3 +5,4 @@ mod registrar_access;
 mod revocations;
 mod security_log;
 mod user_certificates;
+mod visibility;
