@@ -321,7 +321,7 @@ fn lock_view(
             change: request.change.as_str().into(),
             minutes: if let LockChange::Unlock { minutes } = request.change { Some(minutes) } else { None },
             contacts: if let LockChange::Contacts(ids) = &request.change { people(ids)? } else { Vec::new() },
-            by: author(view, &request.by, context.actor().registrar().is_none())?,
+            by: author(view, context.actor().tenant(), &request.by)?,
             until: DateTime(request.until),
 
             // A new lock needs the confirmation of every contact, and a later change that of only one.

@@ -3,6 +3,7 @@
 use crate::{
     components::{Block, Card, Change, Inline, Section, TimelineItem},
     field_changes,
+    forms::sealed_field,
     layout::object_page::ObjectPage,
     page_error::PageError,
     pages::{audit, registrar},
@@ -23,14 +24,25 @@ use registry::{
 /// Entries on a page of the History tab, and on the overview.
 const ENTRIES: usize = 50;
 const RECENT: usize = 6;
+/// The purpose of a sealed cursor.
+const CURSOR: &str = "history_cursor";
 
 pub struct History(pub HistoryPage);
 
 impl History {
-    /// The page that the URL asks for.
+    /// The page that the URL asks for, as far as the user may see it.
     pub fn load(ctx: &RequestContext, kind: ObjectKind, name: &str) -> Result<History, PageError> {
-        let from = ctx.query.non_empty("from");
-        Ok(History(history::history(&ctx.view, kind, name, from.as_deref(), ENTRIES)?))
+        let reader = ctx.tenant()?;
+        // A cursor that a user could make up would lead into any history. Colleagues can share a link.
+        let owner = format!("{reader:?} {kind:?} {name}");
+        let open = |text: String| {
+            sealed_field::open::<String>(ctx, CURSOR, &owner, &text).ok_or(PageError::NotFound)
+        };
+        let from = ctx.query.non_empty("from").map(open).transpose()?;
+
+        let page = history::history(&ctx.view, reader, kind, name, from.as_deref(), ENTRIES)?;
+        let next = page.next.map(|cursor| sealed_field::seal(ctx, CURSOR, &owner, &cursor)).transpose()?;
+        Ok(History(HistoryPage { entries: page.entries, next }))
     }
 
     /// The newest entries, for the first tab.
@@ -92,10 +104,11 @@ fn item(ctx: &RequestContext, entry: &HistoryEntry, is_detailed: bool) -> Timeli
     let author = match &entry.by {
         Author::System => ctx.t("list-actor-system"),
         Author::Registrar(handle) => format!("{} · EPP", registrar::name_of(ctx, handle)),
+        Author::OtherRegistrar(handle) => registrar::name_of(ctx, handle),
         other => author_label(ctx, other),
     };
     let mut details = vec![author];
-    if let Some(approver) = entry.approver.as_ref().filter(|by| ctx.is_staff() || by.registrar().is_some()) {
+    if let Some(approver) = &entry.approver {
         details.push(ctx.t_args("history-approved-by", &[("name", author_label(ctx, approver).into())]));
     }
     if !entry.reason.is_empty() {
@@ -207,19 +220,19 @@ fn is_renewal(entry: &HistoryEntry) -> bool {
 }
 
 pub fn actor_label(ctx: &RequestContext, by: &Actor) -> Result<String, PageError> {
-    Ok(author_label(ctx, &Author::new(&ctx.view, by)?))
+    Ok(author_label(ctx, &Author::seen_by(&ctx.view, ctx.tenant()?, by)?))
 }
 
-/// The author of a change. Registrars don't see the names of staff.
+/// The author of a change.
 pub fn author_label(ctx: &RequestContext, by: &Author) -> String {
     match by {
         Author::System => ctx.t("by-time"),
-        Author::Staff(_) if !ctx.is_staff() => ctx.t("by-registry"),
+        Author::Registry => ctx.t("by-registry"),
         Author::Staff(who) => match stored_texts::owned_node(who.name()) {
             Some(node) => ctx.t_args("support-root-on-node", &[("node", node.into())]),
             None => who.name().to_owned(),
         },
-        Author::Registrar(_) | Author::User { .. } => by.to_string(),
+        Author::Registrar(_) | Author::OtherRegistrar(_) | Author::User { .. } => by.to_string(),
         Author::Token { registrar, name, is_by_staff } => {
             let id = if *is_by_staff { "by-staff-token" } else { "by-token" };
             ctx.t_args(id, &[("registrar", registrar.as_str().into()), ("name", (**name).into())])

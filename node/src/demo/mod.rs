@@ -34,6 +34,7 @@ use job::{JobProgress, JobSpec};
 use registry::{
     Actor, Backend, Command, DomainName, Freshness, ObjectKind, Outcome, Refusal, Reply, Unavailable,
     audit::history,
+    auth::Tenant,
     crypto::{keys, seal::Keys},
     domain,
     repository::{self, Repository},
@@ -87,7 +88,7 @@ pub async fn wait_until_seeded(jobs: &Jobs) {
         let name = domain_name(&repository.name);
         // A purged domain has only its history, and one from before histories were kept has none.
         DomainName::parse(&name).is_ok_and(|name| matches!(domain::by_name(&view, &name), Ok(Some(_))))
-            || history::history(&view, ObjectKind::Domain, &name, None, 1).is_ok()
+            || history::history(&view, Tenant::Registry, ObjectKind::Domain, &name, None, 1).is_ok()
     };
     while !jobs.cluster.view(Freshness::Local).await.is_ok_and(has_domain) {
         tokio::time::sleep(POLL_INTERVAL).await;

@@ -7,6 +7,7 @@ use crate::{
 use registry::{
     Command, CommandField, ObjectKind, Refusal,
     audit::history::{self, PastState},
+    auth::Tenant,
     contact,
     engine::record_with_history::FieldValue,
     privacy::data_subject::SubjectAccess,
@@ -115,7 +116,7 @@ fn ensure_past(context: &Context, as_of: DateTime) -> Result<(), ApiError> {
 }
 
 fn find(view: &View, kind: ObjectKind, name: &str, as_of: DateTime) -> Result<PastState, ApiError> {
-    if let Some(state) = history::as_of(view, kind, name, as_of.0)? {
+    if let Some(state) = history::as_of(view, Tenant::Registry, kind, name, as_of.0)? {
         return Ok(state);
     }
 

@@ -1,7 +1,7 @@
 //! The history of an object.
 
 use crate::{ApiError, Context, DateTime, Query, context::scan};
-use registry::{ObjectKind, audit::history};
+use registry::{ObjectKind, audit::history, auth::Tenant};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -32,7 +32,7 @@ impl Query for ShowHistory {
                 }
                 _ => self.name.as_str().into(),
             };
-            let page = history::history(view, kind, &name, from, history::PAGE_MAX)?;
+            let page = history::history(view, Tenant::Registry, kind, &name, from, history::PAGE_MAX)?;
             Ok(HistoryView { entries: page.entries.into_iter().map(Into::into).collect(), next: page.next })
         })
         .await

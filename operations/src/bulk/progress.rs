@@ -6,8 +6,8 @@ use super::{
 };
 use crate::{ApiError, Context, DateTime, Open, Query, context::scan};
 use registry::{
-    RegistrarId,
     audit::history::Author,
+    auth::Tenant,
     bulk::{self, BulkJob, BulkKind},
     engine::tables::{BULK_JOB, BULK_RESULT},
     registrar,
@@ -46,9 +46,9 @@ pub struct BulkJobView {
 }
 
 impl BulkJobView {
-    fn new(view: &View, number: u64, job: BulkJob) -> Result<BulkJobView, ApiError> {
-        let author = Author::new(view, &job.author)?;
-        let approver = job.approver(view)?.map(|by| Author::new(view, &by)).transpose()?;
+    fn new(view: &View, reader: Tenant, number: u64, job: BulkJob) -> Result<BulkJobView, ApiError> {
+        let author = Author::seen_by(view, reader, &job.author)?;
+        let approver = job.approver(view)?.map(|by| Author::seen_by(view, reader, &by)).transpose()?;
         Ok(BulkJobView {
             number,
             kind: job.order.work.kind().into(),
@@ -68,8 +68,8 @@ impl BulkJobView {
     }
 }
 
-fn is_visible(job: &BulkJob, own: Option<RegistrarId>) -> bool {
-    own.is_none() || job.author.registrar() == own
+fn is_visible(job: &BulkJob, reader: Tenant) -> bool {
+    reader == Tenant::Registry || job.author.tenant() == reader
 }
 
 /// Lists bulk jobs, the newest first.
@@ -91,20 +91,20 @@ pub struct BulkJobPage {
 
 impl Query for ListBulkJobs {
     async fn run(self, context: &Context) -> Result<BulkJobPage, ApiError> {
-        let own = context.actor().registrar();
+        let reader = context.actor().tenant();
         let limit = self.limit.unwrap_or(LIMIT_DEFAULT).clamp(1, JOBS_MAX);
         scan(context.view().await?, move |view| {
             let mut page = BulkJobPage::default();
             for row in view.range_rev(&BULK_JOB, ..self.before.unwrap_or(u64::MAX)) {
                 let (number, job) = row?;
-                if !is_visible(&job, own) {
+                if !is_visible(&job, reader) {
                     continue;
                 }
                 if page.jobs.len() == limit {
                     page.next = page.jobs.last().map(|last| last.number);
                     break;
                 }
-                page.jobs.push(BulkJobView::new(view, number, job)?);
+                page.jobs.push(BulkJobView::new(view, reader, number, job)?);
             }
             Ok(page)
         })
@@ -138,12 +138,16 @@ pub struct BulkJobDetails {
 impl Query for ShowBulkJob {
     async fn run(self, context: &Context) -> Result<BulkJobDetails, ApiError> {
         let ShowBulkJob { number, only_left, after, limit } = self;
-        let own = context.actor().registrar();
+        let reader = context.actor().tenant();
         let limit = limit.unwrap_or(LIMIT_DEFAULT).clamp(1, BULK_ITEMS_MAX);
         scan(context.view().await?, move |view| {
-            let job = bulk::by_number(view, number)?.filter(|job| is_visible(job, own));
-            let job =
-                BulkJobView::new(view, number, job.ok_or_else(|| not_found(&format!("bulk job {number}")))?)?;
+            let job = bulk::by_number(view, number)?.filter(|job| is_visible(job, reader));
+            let job = BulkJobView::new(
+                view,
+                reader,
+                number,
+                job.ok_or_else(|| not_found(&format!("bulk job {number}")))?,
+            )?;
             let mut details = BulkJobDetails { job, items: Vec::new(), next: None };
             if only_left && details.job.left == 0 {
                 return Ok(details);

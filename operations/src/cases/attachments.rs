@@ -183,7 +183,7 @@ pub(super) fn attachment_views(
             bytes: it.bytes,
             is_complete: it.is_complete(),
             at: DateTime(it.at),
-            by: author(view, &it.by, true)?,
+            by: author(view, context.actor().tenant(), &it.by)?,
         })
     };
     case.attachments.iter().filter(|_| may_see).map(describe).collect()

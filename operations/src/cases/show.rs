@@ -8,7 +8,8 @@ use crate::{ApiError, Context, DateTime, NameStateView, Open, Query, context::sc
 use clap::Args;
 use registry::{
     Actor, RegistrarId,
-    auth::Permission,
+    audit::history::Author,
+    auth::{Permission, Tenant},
     cases,
     cases::{
         CaseDomain, CaseEntry, CaseOutcome, CaseQueue, CaseSource, CaseSourceKind, CaseState, CaseStep,
@@ -268,7 +269,7 @@ impl Query for ShowDomainCase {
             }
 
             if own.is_none_or(|own| entry.shared_with.contains(&own)) {
-                history.push(entry_view(&view, entry, &evidence.text, own.is_none())?);
+                history.push(entry_view(&view, entry, &evidence.text, context.actor().tenant())?);
             }
         }
         urls.sort_unstable();
@@ -325,15 +326,12 @@ fn domain_view(view: &View, it: &CaseDomain) -> Result<CaseDomainView, StorageEr
     })
 }
 
-/// Who did something. Registrars don't learn the names of staff.
-pub(crate) fn author(view: &View, by: &Actor, is_staff: bool) -> Result<Option<String>, StorageError> {
-    Ok(match by {
-        Actor::Operator { who, .. } => is_staff.then(|| who.name().to_owned()),
-        Actor::User { registrar, name } => {
-            Some(format!("{name} ({})", registrar::handle_of(view, *registrar)?))
-        }
-        Actor::Registrar(id) | Actor::Token { registrar: id, .. } => Some(registrar::handle_of(view, *id)?),
-        Actor::System => None,
+/// Who did something. `None`: the registry itself, or staff whom `reader` doesn't know.
+pub(crate) fn author(view: &View, reader: Tenant, by: &Actor) -> Result<Option<String>, StorageError> {
+    Ok(match Author::seen_by(view, reader, by)? {
+        Author::Staff(who) => Some(who.name().to_owned()),
+        Author::User { registrar, name } => Some(format!("{name} ({registrar})")),
+        other => other.registrar().map(str::to_owned),
     })
 }
 
@@ -341,8 +339,9 @@ fn entry_view(
     view: &View,
     entry: &CaseEntry,
     text: &str,
-    is_staff: bool,
+    reader: Tenant,
 ) -> Result<CaseEntryView, StorageError> {
+    let is_staff = reader == Tenant::Registry;
     let (step, detail, domains) = match entry.step {
         CaseStep::Opened => (CaseStepKind::Opened, None, None),
         CaseStep::Note => (CaseStepKind::Note, None, None),
@@ -360,7 +359,7 @@ fn entry_view(
     };
     Ok(CaseEntryView {
         at: DateTime(entry.at),
-        by: author(view, &entry.by, is_staff)?,
+        by: author(view, reader, &entry.by)?,
         step: step.into(),
         detail,
         // the number includes the domains of other registrars

@@ -5,7 +5,7 @@ use crate::{ApiError, Context, DateTime, progress_stream::RowCounter};
 use registry::{
     ContactId, ObjectKind, Timestamp,
     audit::history,
-    auth::sign_in,
+    auth::{Tenant, sign_in},
     cases::{CaseStep, DomainCase},
     contact::{self, Contact, ContactData, fold_handle},
     crypto::{
@@ -236,7 +236,14 @@ impl Subject {
             fields.push(field("disclosed_to", format!("{recipient}, {}: {}", decision.at, decision.fields)));
         }
 
-        let changes = history::history(view, ObjectKind::Contact, &contact.handle, None, history::PAGE_MAX)?;
+        let changes = history::history(
+            view,
+            Tenant::Registry,
+            ObjectKind::Contact,
+            &contact.handle,
+            None,
+            history::PAGE_MAX,
+        )?;
 
         // History is looked up by handle, which an earlier contact may have used.
         let own = changes.entries.iter().filter(|entry| entry.at > contact.created);

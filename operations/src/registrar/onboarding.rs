@@ -5,7 +5,10 @@ use clap::Args;
 use registry::{
     Command, CommandKind, ObjectKind, RegistrarId,
     audit::history::{self, ChangeKind},
-    auth::sign_in::{OnboardedRegistrar, RegistrarOnboard},
+    auth::{
+        Tenant,
+        sign_in::{OnboardedRegistrar, RegistrarOnboard},
+    },
     billing::{self, AccountSet},
     crypto::password_hash,
     registrar::{self, RegistrarCreate, RegistrarPassword, RegistrarProfile, SESSIONS_DEFAULT},
@@ -145,12 +148,18 @@ impl Mutation for OnboardRegistrar {
 pub(crate) fn has_password(view: &View, handle: &str) -> Result<bool, ApiError> {
     let mut from: Option<String> = None;
     loop {
-        let page =
-            match history::history(view, ObjectKind::Registrar, handle, from.as_deref(), history::PAGE_MAX) {
-                // Data from before histories were kept is also from before imports.
-                Err(registry::RuleError::Refused(_)) => return Ok(true),
-                page => page?,
-            };
+        let page = match history::history(
+            view,
+            Tenant::Registry,
+            ObjectKind::Registrar,
+            handle,
+            from.as_deref(),
+            history::PAGE_MAX,
+        ) {
+            // Data from before histories were kept is also from before imports.
+            Err(registry::RuleError::Refused(_)) => return Ok(true),
+            page => page?,
+        };
         for entry in page.entries {
             if entry.change_kind == ChangeKind::Created {
                 return Ok(entry.command_kind() != Some(CommandKind::ImportBatch));

@@ -2,12 +2,14 @@
 
 use crate::harness::{Harness, assert_has, assert_lacks, confirm, hidden_field};
 use registry::{
-    Actor, Command, DAY_MS,
-    audit::{mass_changes::FLOOR, selection::ChangeSelection},
+    Actor, Command, DAY_MS, ObjectKind,
+    audit::{history::history, mass_changes::FLOOR, selection::ChangeSelection},
+    auth::{Tenant, UserSuspend},
     bulk::{self, BulkRunner, BulkStart, BulkWork},
     contact::ContactDelete,
     domain::{DomainAddRem, DomainDelete, DomainUpdate, NameServers},
-    host::{HostCreate, HostDelete, HostUpdate},
+    host::{HostAddRem, HostCreate, HostDelete, HostUpdate},
+    registrar::RegistrarSuspend,
 };
 
 fn alpha(harness: &Harness) -> Actor {
@@ -199,4 +201,53 @@ async fn the_history_tab_outlasts_its_object() {
             assert_eq!(harness.get("beta-owner", &path).await.status, 404, "{path}");
         }
     }
+}
+
+#[tokio::test]
+async fn a_made_up_cursor_leads_into_no_other_history() {
+    let harness = Harness::new();
+    rename_host(&harness);
+    let name = "ns2.alpha-dns.example";
+    let page = history(&harness.view(), Tenant::Registry, ObjectKind::Host, name, None, 1).unwrap();
+
+    // The cursor of a registrar's history has no sponsor that could give it away.
+    harness
+        .operate(Command::RegistrarSuspend(RegistrarSuspend { handle: "alpha".into(), note: String::new() }));
+    let account =
+        history(&harness.view(), Tenant::Registry, ObjectKind::Registrar, "alpha", None, 1).unwrap();
+
+    for (path, cursor) in [("/hosts/ns1.beta-dns.example", page.next), ("/registrars/beta", account.next)] {
+        let url = format!("{path}?tab=history&from={}", cursor.unwrap());
+        assert_eq!(harness.get("beta-owner", &url).await.status, 404, "{path}");
+    }
+}
+
+#[tokio::test]
+async fn a_registrar_pages_through_a_long_history() {
+    let harness = Harness::new();
+    let name = "ns1.alpha-dns.example";
+    for _ in 0..25 {
+        let status = vec!["clientDeleteProhibited".to_owned()];
+        let change = HostAddRem { statuses: status, ..HostAddRem::default() };
+        let add = HostUpdate { name: name.into(), add: change.clone(), ..HostUpdate::default() };
+        let remove = HostUpdate { name: name.into(), rem: change, ..HostUpdate::default() };
+        for update in [add, remove] {
+            harness.run_ok(&alpha(&harness), Command::HostUpdate(Box::new(update)));
+        }
+    }
+
+    let path = format!("/hosts/{name}?tab=history");
+    let first = harness.get("alpha-owner", &path).await;
+    assert_lacks(&first, &["192.0.2.7"]);
+    let cursor = first.text.split_once("from=").unwrap().1.split('"').next().unwrap();
+    assert_has(&harness.get("alpha-owner", &format!("{path}&from={cursor}")).await, &["192.0.2.7"]);
+}
+
+#[tokio::test]
+async fn a_registrar_does_not_learn_who_of_staff_suspended_its_user() {
+    let harness = Harness::new();
+    let suspend = UserSuspend { name: "alpha-engineer".into() };
+    harness.operate(Command::UserSuspend(suspend));
+    assert_has(&harness.get("administrator", "/people/alpha-engineer").await, &["Suspended by"]);
+    assert_lacks(&harness.get("alpha-owner", "/people/alpha-engineer").await, &["Suspended by"]);
 }

@@ -2,6 +2,7 @@
 
 use crate::{
     RegistrarId,
+    auth::Tenant,
     engine::refusal::{Refusal, RuleError},
 };
 use serde::{Deserialize, Serialize};
@@ -104,6 +105,11 @@ impl Actor {
             }
             Actor::Operator { .. } | Actor::System => None,
         }
+    }
+
+    /// Whose objects the actor may read.
+    pub fn tenant(&self) -> Tenant {
+        self.registrar().map_or(Tenant::Registry, Tenant::Registrar)
     }
 
     /// The name of the user who acts, if the registry knows it.

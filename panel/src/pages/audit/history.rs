@@ -15,7 +15,7 @@ use crate::{
 use operations::{DateTime, PersonalField, RevealContactAsOf, Workflow};
 use registry::{
     ObjectKind, Timestamp,
-    audit::history::{self, ChangeKind, HistoryEntry, PastState},
+    audit::history::{self, ChangeKind, PastState},
     auth::Permission,
     engine::record_with_history::FieldValue,
     types::idn,
@@ -102,7 +102,12 @@ fn page(
         _ => idn::parse_name(ctx.path.get("name")).map_err(|_| PageError::NotFound)?.to_string(),
     };
     let path = format!("/{menu}/{}", percent_encode(&name));
-    let history = visible_history(ctx, kind, &name)?;
+    // A host's new name may be one that a registrar has never known.
+    let history = if kind == ObjectKind::Host && ctx.is_staff() {
+        History::load(ctx, kind, &history::last_host_name(&ctx.view, &name)?)?
+    } else {
+        History::load(ctx, kind, &name)?
+    };
 
     let mut page = Page::new(menu, idn::unicode_name(&name).to_string())
         .breadcrumb(format!("/{menu}"), ctx.t(&format!("menu-{menu}")));
@@ -112,8 +117,7 @@ fn page(
     }
 
     if let Some(at) = at {
-        let tenant = ctx.tenant()?;
-        let state = history::as_of(&ctx.view, kind, &name, at)?.filter(|state| tenant.covers(state.sponsor));
+        let state = history::as_of(&ctx.view, ctx.tenant()?, kind, &name, at)?;
         let title = ctx.t_args("as-of-state", &[("time", ctx.texts.date_time(at).into())]);
         let mut card = Card::new("state", title);
         card = match &state {
@@ -145,34 +149,6 @@ fn page(
 
     let timeline = history.card(ctx, &format!("{path}/history?"));
     Ok(page.block(Block::Card(as_of_card(ctx, &path))).block(timeline))
-}
-
-/// A registrar sees only an object of which it is or was the last sponsor, and only the time in which it was.
-fn visible_history(ctx: &RequestContext, kind: ObjectKind, name: &str) -> Result<History, PageError> {
-    let Some(own) = ctx.registrar() else {
-        if kind == ObjectKind::Host {
-            return History::load(ctx, kind, &history::last_host_name(&ctx.view, name)?);
-        }
-        return History::load(ctx, kind, name);
-    };
-
-    // A cursor could lead into the time of another sponsor.
-    let mut page = history::history(&ctx.view, kind, name, None, history::PAGE_MAX)?;
-    page.next = None;
-    let deletion = page.entries.first().filter(|entry| entry.change_kind == ChangeKind::Deleted);
-    let last =
-        history::state_before(&ctx.view, kind, name, deletion.map_or((u64::MAX, 0), |entry| entry.row))?;
-    if last.is_none_or(|state| state.sponsor != own) {
-        return Err(PageError::NotFound);
-    }
-
-    let begins_sponsorship = |entry: &HistoryEntry| {
-        entry.changes.iter().any(|change| change.field == "sponsor" && change.after.is_some())
-    };
-    if let Some(first) = page.entries.iter().position(begins_sponsorship) {
-        page.entries.truncate(first + 1);
-    }
-    Ok(History(page))
 }
 
 fn properties(ctx: &RequestContext, state: &PastState) -> Vec<Property> {

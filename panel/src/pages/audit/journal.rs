@@ -186,7 +186,7 @@ fn object_changes(ctx: &RequestContext, query: &ListQuery) -> Result<BTreeSet<Jo
     let name = idn::pasted_name(query.get("q").trim());
     let mut keys = BTreeSet::new();
     for kind in [ObjectKind::Domain, ObjectKind::Host, ObjectKind::Contact, ObjectKind::Registrar] {
-        match changes::history(&ctx.view, kind, &name, None, changes::PAGE_MAX) {
+        match changes::history(&ctx.view, ctx.tenant()?, kind, &name, None, changes::PAGE_MAX) {
             Ok(page) => keys.extend(page.entries.iter().map(|entry| entry.row)),
             Err(RuleError::Storage(error)) => return Err(error.into()),
             // No object of this kind has had the name.

@@ -74,7 +74,7 @@ fn has_conflict(ctx: &RequestContext, approval: &Approval, command: &Command) ->
     let preview = PreviewDraft::new(&ctx.view, now).preview_approved(&approval.author, command)?;
     let Some(object) = preview.objects.iter().find(|it| it.kind == kind) else { return Ok(false) };
 
-    let page = history::history(&ctx.view, kind, &command.object(), None, history::PAGE_MAX)?;
+    let page = history::history(&ctx.view, ctx.tenant()?, kind, &command.object(), None, history::PAGE_MAX)?;
     let later: Vec<_> = page.entries.iter().take_while(|entry| entry.at >= approval.requested).collect();
     // The rest of a longer history may have a conflict.
     if later.len() == history::PAGE_MAX {

@@ -190,7 +190,10 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     properties.extend(user.until.map(|until| Property::new(ctx.t("until-when"), ctx.texts.date_time(until))));
     if let Some(suspension) = &user.suspended {
         properties.push(Property::new(ctx.t("suspended"), ctx.texts.date_time(suspension.since)));
-        properties.push(Property::new(ctx.t("user-suspended-by"), suspension.by.join(", ")));
+        // Registrars don't learn the names of staff. The history below says which colleague it was.
+        if ctx.is_staff() {
+            properties.push(Property::new(ctx.t("user-suspended-by"), suspension.by.join(", ")));
+        }
     }
 
     let mut page = Page::new("people", user.name.clone()).breadcrumb("/people", ctx.t("menu-people"));

@@ -77,7 +77,7 @@ fn journal_entries(ctx: &RequestContext) -> Result<BTreeMap<u64, Entry>, PageErr
             true => Inline::link(format!("/journal?bulk={number}"), text),
             false => Inline::Strong(text),
         };
-        let author = Author::new(&ctx.view, &row.by)?;
+        let author = Author::seen_by(&ctx.view, ctx.tenant()?, &row.by)?;
         let can_undo = row.command_kind().is_some_and(undo::covers);
         all.insert(number, Entry { title, status: None, author, at: row.at, changes: 1, can_undo });
     }

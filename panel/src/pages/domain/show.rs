@@ -83,7 +83,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     super::expiry_exemption::add_to(&ctx, &mut object, &found);
     verification::cases::add_domain_form(&ctx, &mut object, name, domain, &tld.policy);
 
-    let history = visible_history(&ctx, name, domain)?;
+    let history = History::load(&ctx, ObjectKind::Domain, name.as_str())?;
     let contacts = contacts_card(&ctx, &info)?;
     let verified = verification::cases::domain_card(&ctx, name, domain, &tld.policy)?;
     let dns = dns_card(&ctx, &info, dns_status(&ctx, state.dns.state, state.dns.is_paused))?;
@@ -246,18 +246,6 @@ fn public_services_card(
     Ok(Card::new("world", ctx.t("world"))
         .header_end(Inline::Muted(ctx.t("asked-now")))
         .section(Section::Properties(properties)))
-}
-
-/// The domain's history. A registrar sees only the time in which it was the sponsor.
-fn visible_history(ctx: &RequestContext, name: &DomainName, domain: &Domain) -> Result<History, PageError> {
-    let History(mut page) = History::load(ctx, ObjectKind::Domain, name.as_str())?;
-    let since = domain.transferred.unwrap_or(domain.created);
-    let earlier = page.entries.iter().position(|entry| entry.due.unwrap_or(entry.at) < since);
-    if let Some(earlier) = earlier.filter(|_| !ctx.is_staff()) {
-        page.entries.truncate(earlier);
-        page.next = None;
-    }
-    Ok(History(page))
 }
 
 pub async fn history(mut ctx: RequestContext) -> PageResult {

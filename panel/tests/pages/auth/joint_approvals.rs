@@ -5,7 +5,7 @@ use operations::approval_request;
 use registry::{
     Actor, Command, CommandKind, ObjectKind, Outcome, SvTrid,
     audit::history::{self, HistoryEntry},
-    auth::Role,
+    auth::{Role, Tenant},
     billing::PurchaseTerms,
     domain::{
         DomainAddRem, DomainDelete, DomainExempt, DomainRenew, DomainRestore, DomainTransfer, DomainUpdate,
@@ -107,8 +107,9 @@ async fn records(harness: &Harness, names: &[String]) -> Records {
     let svtrid = SvTrid { node: 0, boot: 0, seq: 0 };
     let rows =
         paged_lists::journal_rows(&view, None, true).map(|row| JournalRow { svtrid, ..row.unwrap().1 });
-    let history =
-        |name: &String| history::history(&view, ObjectKind::Domain, name, None, 100).unwrap().entries;
+    let history = |name: &String| {
+        history::history(&view, Tenant::Registry, ObjectKind::Domain, name, None, 100).unwrap().entries
+    };
     let messages = |handle| queue::oldest(&view, harness.registrar(handle).0, 100).unwrap();
 
     let undo = harness.get(APPROVER, &format!("/undo?user={AUTHOR}")).await.text;

@@ -6,6 +6,7 @@ use super::{
 use crate::{
     ContactId, ObjectKind, RegistrarId, Timestamp,
     audit::{journal_search::first_at, selection::ChangeType},
+    auth::Tenant,
     contact,
     crypto::seal::Sealed,
     engine::{
@@ -36,18 +37,20 @@ pub struct PastState {
     object: ChangedObject,
 }
 
-/// The object that had a name at an instant, after all changes up to and including it. `None`: there was none, or it
-/// was imported later.
+/// The object that had a name at an instant, after all changes up to and including it. `None`: there was none, it
+/// was imported later, or `reader` was not its sponsor then.
 pub fn as_of(
     view: &View,
+    reader: Tenant,
     kind: ObjectKind,
     name: &str,
     instant: Timestamp,
 ) -> Result<Option<PastState>, StorageError> {
-    state_before(view, kind, name, first_at(view, instant.plus_ms(1))?)
+    let state = state_before(view, kind, name, first_at(view, instant.plus_ms(1))?)?;
+    Ok(state.filter(|state| reader.covers(state.sponsor)))
 }
 
-/// The same right before a row of the journal.
+/// The same right before a row of the journal, whoever its sponsor was.
 pub fn state_before(
     view: &View,
     kind: ObjectKind,

@@ -1,6 +1,7 @@
 //! Who made a change, with names instead of numbers.
 
 use crate::{
+    auth::Tenant,
     engine::{
         actor::{Actor, Staff},
         tables::STAFF_TOKEN,
@@ -26,9 +27,23 @@ pub enum Author {
         name: Box<str>,
         is_by_staff: bool,
     },
+    /// Staff, as a registrar sees them.
+    Registry,
+    /// A registrar, or its user or token, as another registrar sees them.
+    OtherRegistrar(String),
 }
 
 impl Author {
+    /// The author as `reader` may know them. A registrar learns the names of its own users and tokens only.
+    pub fn seen_by(db: &impl Read, reader: Tenant, by: &Actor) -> Result<Author, StorageError> {
+        match by.registrar() {
+            Some(other) if !reader.covers(other) => Ok(Author::OtherRegistrar(handle_of(db, other)?)),
+            None if by.is_operator() && reader != Tenant::Registry => Ok(Author::Registry),
+            _ => Author::new(db, by),
+        }
+    }
+
+    /// The author as staff see them.
     pub fn new(db: &impl Read, by: &Actor) -> Result<Author, StorageError> {
         Ok(match by.clone() {
             Actor::System => Author::System,
@@ -45,8 +60,9 @@ impl Author {
     /// `None` for the registry.
     pub fn registrar(&self) -> Option<&str> {
         match self {
-            Author::System | Author::Staff(_) => None,
+            Author::System | Author::Staff(_) | Author::Registry => None,
             Author::Registrar(registrar)
+            | Author::OtherRegistrar(registrar)
             | Author::User { registrar, .. }
             | Author::Token { registrar, .. } => Some(registrar),
         }
@@ -58,7 +74,8 @@ impl Display for Author {
         match self {
             Author::System => f.write_str("system"),
             Author::Staff(who) => write!(f, "operator ({})", who.name()),
-            Author::Registrar(registrar) => f.write_str(registrar),
+            Author::Registry => f.write_str("registry"),
+            Author::Registrar(registrar) | Author::OtherRegistrar(registrar) => f.write_str(registrar),
             Author::User { registrar, name } => write!(f, "{registrar} ({name})"),
             Author::Token { registrar, name, is_by_staff } => {
                 let origin = if *is_by_staff { ", made by staff" } else { "" };

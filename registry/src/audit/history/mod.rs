@@ -7,6 +7,7 @@ mod as_of;
 mod author;
 mod changed_object;
 mod command_preview;
+mod visibility;
 
 pub(crate) use as_of::fields_before;
 pub use as_of::{PastState, RENAMES_SCANNED_MAX, as_of, last_host_name, state_before};
@@ -17,7 +18,9 @@ pub(crate) use command_preview::losses;
 pub use command_preview::{CommandPreview, DomainLoss, ObjectDiff, PreviewDraft, preview_command};
 
 use crate::{
-    CommandKind, ObjectKind, TaskName, auth, contact, domain,
+    CommandKind, ObjectKind, RegistrarId, TaskName,
+    auth::{self, Tenant},
+    contact, domain,
     engine::{
         journal::JournalKey,
         record_with_history::{
@@ -102,59 +105,105 @@ impl fmt::Display for FieldChange {
     }
 }
 
-/// A page of an object's history, at most `limit` entries; `from` is [`HistoryPage::next`] of the previous page.
+/// A page of what `reader` may see of an object's history, at most `limit` entries. It is empty if the object hasn't
+/// changed since the reader took it over.
+///
+/// `from` is [`HistoryPage::next`] of the previous page. It says whose object this is, and contains its values. So a
+/// registrar must get it only sealed.
 ///
 /// # Errors
-/// No object ever had this name, or `from` is invalid.
+/// No object ever had this name, the reader may see nothing of it, or `from` is invalid.
 pub fn history(
     view: &View,
+    reader: Tenant,
     kind: ObjectKind,
     name: &str,
     from: Option<&str>,
     limit: usize,
 ) -> Result<HistoryPage, RuleError> {
-    let parsed = || CommandField::Object.parse_name(name);
-    match kind {
-        ObjectKind::Domain => page(view, name, from, limit, domain::by_name(view, &parsed()?)?),
-        ObjectKind::Host => {
-            page(view, name, from, limit, host::by_name(view, &parsed()?)?.map(|(_, host)| host))
-        }
-        ObjectKind::Contact => {
-            page(view, name, from, limit, contact::by_handle(view, name)?.map(|(_, contact)| contact))
-        }
-        ObjectKind::Registrar => {
-            page(view, name, from, limit, registrar::by_handle(view, name)?.map(|(_, registrar)| registrar))
-        }
-        ObjectKind::Tld => page(view, name, from, limit, tld::by_name(view, &parsed()?)?),
-        ObjectKind::User => page(view, name, from, limit, auth::user_by_name(view, name)?),
-        ObjectKind::RoleSet => page(view, name, from, limit, auth::changed_role(view, name)?),
+    let owner = match reader {
+        Tenant::Registry => None,
+        Tenant::Registrar(_) => visibility::present_owner(view, kind, name)?,
+    };
+    if owner.is_some_and(|owner| !reader.covers(owner)) {
+        return Err(not_found(name).into());
     }
+
+    let request = PageRequest { view, reader, name, from, limit: limit.clamp(1, PAGE_MAX) };
+    let parsed = || CommandField::Object.parse_name(name);
+    let page = match kind {
+        ObjectKind::Domain => request.read(domain::by_name(view, &parsed()?)?, |domain| domain.sponsor),
+        ObjectKind::Host => {
+            request.read(host::by_name(view, &parsed()?)?.map(|(_, host)| host), |host| host.sponsor)
+        }
+        ObjectKind::Contact => request
+            .read(contact::by_handle(view, name)?.map(|(_, contact)| contact), |contact| contact.sponsor),
+        ObjectKind::Registrar => {
+            request.read(registrar::by_handle(view, name)?.map(|(_, registrar)| registrar), |_| owner)
+        }
+        ObjectKind::Tld => request.read(tld::by_name(view, &parsed()?)?, |_| owner),
+        ObjectKind::User => request.read(auth::user_by_name(view, name)?, |_| owner),
+        ObjectKind::RoleSet => request.read(auth::changed_role(view, name)?, |_| owner),
+    }?;
+
+    if page.entries.is_empty() && owner.is_none() {
+        return Err(not_found(name).into());
+    }
+    Ok(page)
 }
 
-fn page<R: RecordWithHistory>(
-    view: &View,
-    name: &str,
-    from: Option<&str>,
+fn not_found(object: &str) -> Refusal {
+    Refusal::NotFound { about: CommandField::Object, object: object.into() }
+}
+
+struct PageRequest<'r> {
+    view: &'r View,
+    reader: Tenant,
+    name: &'r str,
+    from: Option<&'r str>,
     limit: usize,
-    now: Option<R>,
-) -> Result<HistoryPage, RuleError> {
-    let missing = |object: &str| Refusal::NotFound { about: CommandField::Object, object: object.into() };
-    let mut chain = match from {
-        Some(from) => {
-            ChangeChain::<R>::resume(view, name, from).ok_or_else(|| missing("this place in the history"))?
+}
+
+impl PageRequest<'_> {
+    /// `now` is the object's record. `owner` says which registrar had the object while it had some values.
+    fn read<R: RecordWithHistory>(
+        &self,
+        now: Option<R>,
+        owner: impl Fn(&R::Previous) -> Option<RegistrarId>,
+    ) -> Result<HistoryPage, RuleError> {
+        let PageRequest { view, reader, name, from, limit } = *self;
+        let mut chain = match from {
+            Some(from) => ChangeChain::<R>::resume(view, name, from)
+                .ok_or_else(|| not_found("this place in the history"))?,
+            None => ChangeChain::begin(view, name, now)?,
+        };
+
+        let mut entries = Vec::new();
+        let mut cursor = None;
+        while let Some(link) = chain.next().transpose()? {
+            if !visibility::is_visible(view, reader, &link, &owner)? {
+                break;
+            }
+            // Only now is it known that the reader may see a further page.
+            if entries.len() == limit {
+                return Ok(HistoryPage { entries, next: cursor });
+            }
+
+            let entry = entry(view, reader, link)?;
+            let is_oldest = visibility::is_oldest_visible(reader, &entry);
+            entries.push(entry);
+            if is_oldest {
+                break;
+            }
+            cursor = chain.cursor();
         }
-        None => ChangeChain::begin(view, name, now)?,
-    };
-    let link = chain.by_ref().take(limit.clamp(1, PAGE_MAX));
-    let entries = link.map(|link| entry(view, link?)).collect::<Result<Vec<_>, _>>()?;
-    if entries.is_empty() {
-        return Err(missing(name).into());
+        Ok(HistoryPage { entries, next: None })
     }
-    Ok(HistoryPage { entries, next: chain.cursor() })
 }
 
 fn entry<R: RecordWithHistory>(
     view: &View,
+    reader: Tenant,
     link: ChainLink<R>,
 ) -> Result<HistoryEntry, storage::StorageError> {
     let ChainLink { key, row, before, after, secrets, .. } = link;
@@ -170,18 +219,22 @@ fn entry<R: RecordWithHistory>(
     let mut changes = changes(fields(&before, key)?, fields(&after, (key.0, key.1.saturating_add(1)))?);
     changes.extend(secrets.into_iter().map(|field| FieldChange { field, before: None, after: None }));
 
-    Ok(HistoryEntry {
+    let mut entry = HistoryEntry {
         row: key,
         at: row.at,
         due: row.due,
-        by: Author::new(view, &row.by)?,
+        by: Author::seen_by(view, reader, &row.by)?,
         reason: row.by.reason().into(),
-        approver: row.approver.map(|by| Author::new(view, &by)).transpose()?,
+        approver: row.approver.map(|by| Author::seen_by(view, reader, &by)).transpose()?,
         command: row.command.into(),
         object: row.object.into(),
         change_kind,
         changes,
-    })
+    };
+    if reader != Tenant::Registry {
+        visibility::redact(&mut entry);
+    }
+    Ok(entry)
 }
 
 /// The fields that differ, in their usual order.

@@ -8,7 +8,7 @@ use crate::{
 use registry::{
     Command, CommandKind, DAY_MS, ObjectKind,
     audit::{history, selection::ChangeSelection},
-    auth::Role,
+    auth::{Role, Tenant},
     engine::{conditional::Conditional, feature_level},
 };
 
@@ -36,7 +36,10 @@ fn approved_jointly(level: u8) -> Fixture {
 /// The deletion's command and author as its history shows them, and how many changes an undo of ada's selects.
 fn as_read(fixture: &Fixture) -> (String, String, usize) {
     let view = fixture.view();
-    let entry = history::history(&view, ObjectKind::Domain, "a.example", None, 1).unwrap().entries.remove(0);
+    let entry = history::history(&view, Tenant::Registry, ObjectKind::Domain, "a.example", None, 1)
+        .unwrap()
+        .entries
+        .remove(0);
     let by_ada = ChangeSelection { user: Some("ada".into()), ..ChangeSelection::default() };
     (entry.command, entry.by.to_string(), by_ada.walk(&view, None, 10).unwrap().changes.len())
 }

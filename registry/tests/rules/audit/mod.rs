@@ -1,5 +1,6 @@
 //! The journal as an audit log, and what is derived from it.
 
+mod history_visibility;
 mod joint_approvals;
 pub mod journal;
 pub mod mass_changes;

@@ -11,6 +11,7 @@ use registry::{
         self,
         history::{ChangeKind, HistoryEntry, PAGE_MAX, history},
     },
+    auth::Tenant,
     domain::DomainAddRem,
     engine::record_with_history::change_chain,
     host::HostDelete,
@@ -19,7 +20,7 @@ use registry::{
 };
 
 fn all(fixture: &Fixture, kind: ObjectKind, name: &str) -> Vec<HistoryEntry> {
-    let page = history(&fixture.view(), kind, name, None, PAGE_MAX).unwrap();
+    let page = history(&fixture.view(), Tenant::Registry, kind, name, None, PAGE_MAX).unwrap();
     assert_eq!(page.next, None);
     page.entries
 }
@@ -137,7 +138,8 @@ fn a_host_that_was_renamed_keeps_its_history_and_that_of_the_name() {
     let mut entries = Vec::new();
     let mut from = None;
     for _ in &whole {
-        let page = history(&fixture.view(), ObjectKind::Host, new, from.as_deref(), 1).unwrap();
+        let page =
+            history(&fixture.view(), Tenant::Registry, ObjectKind::Host, new, from.as_deref(), 1).unwrap();
         entries.extend(page.entries);
         from = page.next;
     }
@@ -217,7 +219,9 @@ fn pages_are_complete_while_the_object_changes() {
     let mut entries = Vec::new();
     let mut from = None;
     loop {
-        let page = history(&fixture.view(), ObjectKind::Domain, "a.example", from.as_deref(), 3).unwrap();
+        let page =
+            history(&fixture.view(), Tenant::Registry, ObjectKind::Domain, "a.example", from.as_deref(), 3)
+                .unwrap();
         assert!(page.entries.len() <= 3);
         entries.extend(page.entries);
         fixture
@@ -233,7 +237,7 @@ fn pages_are_complete_while_the_object_changes() {
 #[test]
 fn unknown_name_and_invalid_cursor_are_refused() {
     let fixture = Fixture::new().with_domain("a.example");
-    let ask = |kind, name, from| refusal_of(history(&fixture.view(), kind, name, from, 10));
+    let ask = |kind, name, from| refusal_of(history(&fixture.view(), Tenant::Registry, kind, name, from, 10));
     assert!(matches!(ask(ObjectKind::Domain, "b.example", None), Refusal::NotFound { .. }));
     assert!(matches!(ask(ObjectKind::Host, "a.example", None), Refusal::NotFound { .. }));
     assert!(matches!(ask(ObjectKind::Domain, "a_", None), Refusal::NameSyntax { .. }));

@@ -14,7 +14,7 @@ use registry::{
         history::{self, ChangeValues, PAGE_MAX},
         selection::{ChangeSelection, ChangeType, new_bulk_number},
     },
-    auth::Role,
+    auth::{Role, Tenant},
     contact::{self, ContactDelete},
     domain::RestoreOp,
     engine::{
@@ -119,7 +119,9 @@ fn assert_hosts_are_named_as_they_were(fixture: &Fixture) {
     fixture.done(&ALPHA, rename_host(HOSTS[0], HOSTS[1]));
 
     let view = fixture.view();
-    let entries = history::history(&view, ObjectKind::Domain, "a.example", None, PAGE_MAX).unwrap().entries;
+    let entries = history::history(&view, Tenant::Registry, ObjectKind::Domain, "a.example", None, PAGE_MAX)
+        .unwrap()
+        .entries;
     assert_eq!(entries[0].changes[0].to_string(), "name servers ns.one.invalid -> none");
     assert!(
         entries[1].changes.iter().any(|change| change.to_string().ends_with(&format!("-> {}", HOSTS[0])))
@@ -149,7 +151,9 @@ fn past_contact_data_is_only_what_is_kept() {
 
     let person = |day: u16| -> String {
         let view = fixture.view();
-        let state = history::as_of(&view, ObjectKind::Contact, "ADA-1", START.plus_days(day)).unwrap();
+        let state =
+            history::as_of(&view, Tenant::Registry, ObjectKind::Contact, "ADA-1", START.plus_days(day))
+                .unwrap();
         match state.map(|state| state.personal_data(&view).unwrap()) {
             Some(Some(sealed)) => {
                 contact::open(&keys(), "main", "ada-1", &sealed).unwrap().postal.remove(0).name
@@ -219,7 +223,7 @@ proptest! {
         let view = fixture.view();
         for (instant, objects) in states {
             for (kind, text, expected) in objects {
-                let found = history::as_of(&view, kind, text, instant).unwrap().map(|state| state.fields);
+                let found = history::as_of(&view, Tenant::Registry, kind, text, instant).unwrap().map(|state| state.fields);
                 prop_assert_eq!(found, expected, "{} as of {}", text, instant);
             }
         }

@@ -10,7 +10,7 @@ use crate::{
 use registry::{
     Command, ObjectKind, Refusal,
     audit::history::{ChangeKind, history},
-    auth::Role,
+    auth::{Role, Tenant},
     engine::{
         feature_level,
         tables::{LABEL_ENTRY, ZONE_DIFFERENCE, ZONE_NODE},
@@ -36,7 +36,7 @@ fn assert_in_use(fixture: &Fixture, command: Command, reason: &str) {
 }
 
 fn last_change(fixture: &Fixture, kind: ObjectKind, name: &str) -> ChangeKind {
-    history(&fixture.view(), kind, name, None, 10).unwrap().entries[0].change_kind
+    history(&fixture.view(), Tenant::Registry, kind, name, None, 10).unwrap().entries[0].change_kind
 }
 
 #[test]

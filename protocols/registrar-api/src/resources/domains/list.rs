@@ -117,39 +117,20 @@ struct FieldChange {
 
 pub(super) async fn history(call: Arc<Call>, _: Empty) -> Answer<Page<DomainChange>> {
     let view = call.view().await?;
-    let (name, domain, visibility) = info::find(&view, &call.actor, &call.object)?;
+    let (name, _, visibility) = info::find(&view, &call.actor, &call.object)?;
     if visibility != Visibility::Full {
         return Err(Refusal::NotSponsor { about: CommandField::Object, object: name.to_string() }.into());
     }
     let from: Option<String> = call.cursor()?;
-    let page = history::history(&view, ObjectKind::Domain, name.as_str(), from.as_deref(), call.limit)?;
-
-    let since = domain.transferred.unwrap_or(domain.created);
-    let mut next = page.next;
-    let mut items = Vec::new();
-    for entry in page.entries {
-        // Times alone can't tell: an earlier sponsor may have acted in the same instant.
-        let is_first = entry.changes.iter().any(|change| change.field == "sponsor");
-        let is_earlier = entry.due.unwrap_or(entry.at) < since;
-        if !is_earlier {
-            items.push(DomainChange::new(entry, &call.caller.handle));
-        }
-        if is_first || is_earlier {
-            next = None;
-            break;
-        }
-    }
-    call.page(items, next)
+    let reader = call.actor.tenant();
+    let page =
+        history::history(&view, reader, ObjectKind::Domain, name.as_str(), from.as_deref(), call.limit)?;
+    call.page(page.entries.into_iter().map(DomainChange::new).collect(), page.next)
 }
 
 impl DomainChange {
-    /// Staff, and the users and tokens of other registrars, are not named.
-    fn new(entry: HistoryEntry, own_clid: &str) -> DomainChange {
-        let by = match entry.by.registrar() {
-            None => "registry".to_owned(),
-            Some(clid) if clid == own_clid => entry.by.to_string(),
-            Some(clid) => clid.to_owned(),
-        };
+    fn new(entry: HistoryEntry) -> DomainChange {
+        let by = if entry.by.registrar().is_some() { entry.by.to_string() } else { "registry".to_owned() };
         let changes = entry.changes.into_iter().map(|it| FieldChange {
             field: it.field,
             before: it.before.map(|value| value.to_string()),
