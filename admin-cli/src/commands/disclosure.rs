@@ -214,6 +214,7 @@ fn render(DisclosureDetails { request, papers: documents }: &DisclosureDetails) 
         (request.letter, "came by letter: answer it yourself"),
         (request.urgent, "urgent"),
         (request.quiet, "the registrant must not be notified yet"),
+        (request.registrant_changed, "the registrant or its data changed after the request arrived"),
     ];
     let list = |fields: &Vec<String>| if fields.is_empty() { "nothing".into() } else { fields.join(", ") };
     let fields = KeyValues::default()

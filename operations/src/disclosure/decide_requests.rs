@@ -64,20 +64,19 @@ impl Mutation for ShowDisclosure {
 }
 
 impl Workflow for ShowDisclosure {
-    /// Shows personal data only after the journal has recorded the access.
+    /// Reads personal data only after the journal has recorded the access. A change in between then outdates the
+    /// reader's decision, instead of passing as read.
     async fn execute(self, context: &Context) -> Result<DisclosureDetails, ApiError> {
         let number = DisclosureId(self.number);
-        let at = context.services().backend.now();
-        let (request, documents) = {
-            let view = context.view().await?;
-            let request = find_request(&view, number)?;
-            let documents =
-                self.reason.as_ref().map(|_| context.open_documents(&view, &request)).transpose()?;
-            (to_view(number, &request, at), documents)
-        };
-        if self.reason.is_some() {
+        let reveals = self.reason.is_some();
+        if reveals {
             context.submit(self.prepare(context).await?).await?;
         }
+
+        let view = context.view().await?;
+        let request = find_request(&view, number)?;
+        let documents = reveals.then(|| context.open_documents(&view, &request)).transpose()?;
+        let request = to_view(number, &request, context.services().backend.now());
         Ok(DisclosureDetails { request, papers: documents })
     }
 }
@@ -197,6 +196,9 @@ pub struct DisclosureView {
     pub urgent: bool,
     /// The registrant should not learn of it yet.
     pub quiet: bool,
+    /// A reader has found another registrant, or other data, than at its arrival.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub registrant_changed: bool,
     /// `open`, `proposed`, `granted`, `refused`, `public` or `not_held`.
     pub state: Open<DisclosureState>,
     pub received: DateTime,
@@ -320,6 +322,7 @@ fn to_view(number: DisclosureId, request: &DisclosureRequest, now: registry::Tim
         fields: claim_names(request.fields),
         urgent: request.is_urgent,
         quiet: request.wants_secrecy,
+        registrant_changed: request.has_registrant_changed(),
         state: request.state().into(),
         received: DateTime(received),
         due: DateTime(request.due().unwrap_or(received)),

@@ -206,6 +206,7 @@ objection-thanks = Vielen Dank. Wir berücksichtigen Ihre Antwort bei der Entsch
 objection-late = Über diesen Antrag wurde bereits entschieden.
 desk-awaits-registrant = Der Inhaber kann bis { $date } widersprechen.
 desk-awaits-colleague = Eine zweite Person muss Ihre Entscheidung freigeben.
+desk-registrant-changed = Der Inhaber oder seine Daten haben sich nach Eingang des Antrags geändert. Prüfen Sie, ob der Antrag auch für die aktuellen Daten gilt.
 desk-decide = Entscheiden
 desk-decide-again = Andere Entscheidung vorschlagen
 

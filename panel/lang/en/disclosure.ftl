@@ -215,6 +215,7 @@ objection-thanks = Thank you. We’ll consider your response before we decide.
 objection-late = This request has already been decided.
 desk-awaits-registrant = The registrant can object until { $date }.
 desk-awaits-colleague = A colleague must approve your decision.
+desk-registrant-changed = The registrant or their data changed after this request arrived. Check that the request also applies to the current data.
 desk-decide = Make a decision
 desk-decide-again = Propose another decision
 

@@ -206,6 +206,7 @@ objection-thanks = Merci. Nous tiendrons compte de votre réponse avant de déci
 objection-late = Cette demande a déjà été tranchée.
 desk-awaits-registrant = Le titulaire peut s’y opposer jusqu’au { $date }.
 desk-awaits-colleague = Un collègue doit approuver votre décision.
+desk-registrant-changed = Le titulaire ou ses données ont changé après l’arrivée de la demande. Vérifiez qu’elle s’applique aussi aux données actuelles.
 desk-decide = Prendre une décision
 desk-decide-again = Proposer une autre décision
 

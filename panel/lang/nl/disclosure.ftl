@@ -206,6 +206,7 @@ objection-thanks = Dank u. We nemen uw reactie mee in ons besluit.
 objection-late = Over dit verzoek is al beslist.
 desk-awaits-registrant = De houder kan tot { $date } bezwaar maken.
 desk-awaits-colleague = Een collega moet uw besluit goedkeuren.
+desk-registrant-changed = De houder of diens gegevens zijn gewijzigd nadat dit verzoek binnenkwam. Controleer of het verzoek ook voor de huidige gegevens geldt.
 desk-decide = Besluit nemen
 desk-decide-again = Ander besluit voorstellen
 

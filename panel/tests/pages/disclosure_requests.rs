@@ -5,6 +5,7 @@ use registry::{
     Actor, Command, DisclosureId, auth,
     crypto::seal::{Keys, SECRET_LEN},
     disclosure::{self, DisclosureApplication, DisclosureRequest, RequesterOpen},
+    domain::DomainUpdate,
     engine::tables::DISCLOSURE,
     tld::{LegalBasis, NotifyWhen, Policy, RequesterKind},
     verification::{Claim, LinkPurpose, SignedLink},
@@ -188,6 +189,27 @@ async fn reviews_and_the_inbox_say_that_a_decision_needs_approval() {
     let review = harness.post("administrator", &format!("{page}/approve"), &[]).await;
     assert_has(&review, &[reason]);
     assert_lacks(&review, &[needs_approval]);
+}
+
+#[tokio::test]
+async fn a_proposal_ends_when_the_registrant_changes() {
+    let harness = setup();
+    harness.post("", &link_of(&harness).await, &[("say", "confirm")]).await;
+    let give = [("wants-name", "yes"), ("reason", "the trademark is registered")];
+    assert_eq!(decide(&harness, "desk", "propose", &give).await.status, 303);
+
+    let registrant = Some(harness.add_contact("quay", "alpha"));
+    let update = DomainUpdate { name: "alpha-name.test".into(), registrant, ..DomainUpdate::default() };
+    harness.run_ok(&Actor::Registrar(harness.registrar("alpha").0), Command::DomainUpdate(Box::new(update)));
+    assert_has(
+        &decide(&harness, "administrator", "approve", &[]).await,
+        &["Reveal the data, and decide again"],
+    );
+
+    let reveal = format!("/disclosure/{}/look", newest(&harness).0);
+    let page = harness.post("administrator", &reveal, &[("reason", "to decide")]).await;
+    assert_has(&page, &["Person of quay", "changed after this request arrived"]);
+    assert_lacks(&page, &["form=approve"]);
 }
 
 #[tokio::test]

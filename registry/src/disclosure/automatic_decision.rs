@@ -2,10 +2,11 @@
 //! unknown, or the policy requires no review.
 
 use super::{
-    DisclosedData, DisclosureDecision, DisclosureRequest, DisclosureState, ObjectionPeriod, send_email,
+    DataSubject, DisclosedData, DisclosureDecision, DisclosureRequest, DisclosureState, ObjectionPeriod,
+    send_email,
 };
 use crate::{
-    ContactId, DisclosureId, HOUR_MS,
+    ContactId, DisclosureId, Feature, HOUR_MS,
     contact::{self, Contact, PublicContact},
     domain,
     engine::{
@@ -93,7 +94,10 @@ pub fn automatic_disclosure(
     }
 }
 
-fn load_registrant(ctx: &RuleContext<'_>, name: &DomainName) -> Result<Option<RegistrantContact>, RuleError> {
+pub(super) fn load_registrant(
+    ctx: &RuleContext<'_>,
+    name: &DomainName,
+) -> Result<Option<RegistrantContact>, RuleError> {
     let registrant = domain::find(ctx, name)?.and_then(|domain| domain.registrant);
     registrant.map(|id| Ok((id, contact::load_linked(ctx, id)?))).transpose()
 }
@@ -140,12 +144,13 @@ pub(super) fn receive(
             return grant(ctx, number, request, fields, copy, Vec::new());
         }
         Triage::Open(terms) => {
-            if let Some((registrant_contact, _)) = found.filter(|_| terms.tell == NotifyWhen::Before) {
-                let until = ctx.at.plus_ms(request.objection_time_ms());
-                request.await_mail(ctx)?;
-                request.objection_period =
-                    Some(ObjectionPeriod { registrant: registrant_contact, until, answered: None });
-                send_email(ctx, number, request, MailNoticeKind::Objection { request: number })?;
+            if Feature::DecisionsKeepTheirTarget.is_on(ctx)? {
+                request.subject = found.as_ref().map(DataSubject::new);
+            }
+            if let Some((registrant, _)) = found
+                && terms.tell == NotifyWhen::Before
+            {
+                start_objection_period(ctx, number, request, registrant)?;
             }
             request.terms = Some(terms);
             return Ok(());
@@ -153,6 +158,18 @@ pub(super) fn receive(
     };
 
     close(ctx, number, request, state, Vec::new())
+}
+
+pub(super) fn start_objection_period(
+    ctx: &mut RuleContext<'_>,
+    number: DisclosureId,
+    request: &mut DisclosureRequest,
+    registrant: ContactId,
+) -> Result<(), RuleError> {
+    let until = ctx.at.plus_ms(request.objection_time_ms());
+    request.await_mail(ctx)?;
+    request.objection_period = Some(ObjectionPeriod { registrant, until, answered: None });
+    send_email(ctx, number, request, MailNoticeKind::Objection { request: number })
 }
 
 /// Discloses data. The accepting node has sealed the copy; it must hold the registrant's current data, and no other fields.
@@ -201,6 +218,8 @@ pub(super) fn close(
     let at = ctx.at;
     let fields = Claims::NONE;
     request.proposal = None;
+    // Its hashes must not outlast an erasure of the contact.
+    request.subject = None;
     request.decision = Some(DisclosureDecision {
         state,
         at,

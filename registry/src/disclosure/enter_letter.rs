@@ -85,6 +85,7 @@ impl Rule for DisclosureEnter {
             collected: None,
             is_mail_unsent: false,
             mailed: None,
+            subject: None,
             documents: DisclosureDocuments {
                 application: Some(self.application.clone()),
                 ..DisclosureDocuments::default()

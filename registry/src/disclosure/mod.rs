@@ -8,6 +8,7 @@
 mod account_request;
 mod automatic_decision;
 mod collect_disclosed_data;
+mod data_subject;
 mod enter_letter;
 mod mail_deadlines;
 mod record_data_access;
@@ -22,6 +23,7 @@ mod yearly_statistics;
 pub use account_request::{AccountRequest, authenticate};
 pub use automatic_decision::{RegistrantContact, Triage, automatic_disclosure, evaluate, find_registrant};
 pub use collect_disclosed_data::DisclosureCollect;
+pub use data_subject::DataSubject;
 pub use enter_letter::DisclosureEnter;
 pub(crate) use mail_deadlines::{deadline_if_sent, start_deadline};
 pub use record_data_access::DisclosureReveal;
@@ -152,6 +154,9 @@ pub struct DisclosureRequest {
     /// When that mail was sent, if the period has waited for it.
     #[serde(with = "storage::Since::<10>")]
     pub mailed: Option<Timestamp>,
+    /// Whose data it is about, while it waits for staff.
+    #[serde(with = "storage::Since::<10>")]
+    pub subject: Option<DataSubject>,
 }
 
 impl Record for DisclosureRequest {}

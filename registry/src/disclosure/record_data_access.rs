@@ -1,12 +1,11 @@
-//! Records that somebody reads the documents of a request, and the requested data. Nothing else changes.
+//! Records that somebody reads the documents of a request, and the requested data.
 
-use super::{find, not_found, object_name};
+use super::{data_subject, find, not_found, object_name, write};
 use crate::{
     DisclosureId,
     engine::{
-        actor::Actor,
         outcome::Reply,
-        refusal::{Refusal, RuleError},
+        refusal::RuleError,
         rule::{Rule, RuleContext},
     },
 };
@@ -25,12 +24,17 @@ impl Rule for DisclosureReveal {
 
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         ctx.by.ensure_operator()?;
-        if find(ctx, self.number)?.received.is_none() {
+        let old = find(ctx, self.number)?;
+        if old.received.is_none() {
             return Err(not_found(self.number).into());
         }
-        match ctx.by {
-            Actor::Operator { reason, .. } if reason.is_empty() => Err(Refusal::ReasonMissing.into()),
-            _ => Ok(Reply::Ok),
+        ctx.by.ensure_reason()?;
+
+        let mut new = old.clone();
+        data_subject::record_reader(ctx, self.number, &mut new)?;
+        if new != old {
+            write(ctx, self.number, Some(&old), Some(&new))?;
         }
+        Ok(Reply::Ok)
     }
 }

@@ -4,7 +4,7 @@
 use super::{
     DisclosedData, DisclosureProposal, DisclosureRequest, DisclosureState,
     automatic_decision::{close, grant},
-    find, not_found, object_name,
+    data_subject, find, not_found, object_name,
     submit_request::reply,
     write,
 };
@@ -61,7 +61,7 @@ fn load_decidable(ctx: &RuleContext<'_>, number: DisclosureId) -> Result<Disclos
 }
 
 /// The name of the deciding user, as stored in requests.
-fn decider_name(by: &Actor) -> Box<str> {
+pub(super) fn decider_name(by: &Actor) -> Box<str> {
     match by {
         Actor::Operator { who, .. } => who.name().into(),
         _ => "".into(),
@@ -82,6 +82,9 @@ impl Rule for DisclosurePropose {
         let fields = self.fields;
         if let Some(field) = fields.without(old.allowed_fields()).iter().next() {
             return Err(Refusal::FieldNotAllowed { field: field.as_str().into() }.into());
+        }
+        if !fields.is_empty() {
+            data_subject::ensure_known(ctx, &old)?;
         }
 
         let mut new = old.clone();
@@ -136,6 +139,10 @@ impl Rule for DisclosureApprove {
             return Err(Refusal::TwoUsersRequired.into());
         }
         auth::ensure_not_program(ctx, ctx.by)?;
+        if !proposal.fields.is_empty() {
+            data_subject::ensure_known(ctx, &old)?;
+        }
+
         let mut new = old.clone();
         let deciders = vec![proposal.by, decider_name(ctx.by)];
         decide(ctx, self.number, &mut new, proposal.fields, self.copy.as_ref(), deciders)?;

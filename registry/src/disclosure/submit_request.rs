@@ -98,6 +98,7 @@ impl Rule for DisclosureSubmit {
             collected: None,
             is_mail_unsent: false,
             mailed: None,
+            subject: None,
             documents: DisclosureDocuments {
                 application: Some(self.application.clone()),
                 ..DisclosureDocuments::default()

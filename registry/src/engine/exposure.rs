@@ -8,7 +8,8 @@ words! {
     pub enum Exposure {
         Disclosure = "disclosure requests" =>
             "Which account asked about which domain, on which legal basis, whether it asked for secrecy, and who \
-             decided what. Each account's name, organisation and kind. An individual requester is a keyed hash.",
+             decided what. Each account's name, organisation and kind. An individual requester is a keyed hash. \
+             Until the decision, keyed hashes of the registrant's data, and who has read it.",
         Cases = "cases" =>
             "Each abuse case, court order and dispute: its category, source, reference (such as a court's file \
              number), domains, measures, deadlines, who acted, and the sizes of its files. Which feed listed \

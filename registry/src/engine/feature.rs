@@ -291,6 +291,9 @@ features! {
     ReservationsKeepNotes = 10, "A name that is reserved or blocked without a note keeps the note that it has.";
     OperationsNamesReserved = 10, "With `icann = true`, the names nic, rdds, whois and www are reserved for staff.";
     RegistrarsKeepAnOwner = 10, "The last of a registrar's users who can manage users can't give that up.";
+    DecisionsKeepTheirTarget = 10,
+        "A disclosure, a review of claims, an approval and a request for a registry lock hold only for the objects and \
+         the data that their authors saw.";
     RedemptionOutlastsSuspension = 10, "A redemption period does not end while the domain's registrar is suspended or frozen.";
     EndedMonthsKeepTheirTax = 10,
         "What pays a month that had ended on the day of the payment is no advance, and no invoice deducts an advance of a \

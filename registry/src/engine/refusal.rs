@@ -640,6 +640,12 @@ refusals! {
         "payment_day_invalid", 2004, None,
         "the day of a payment can't be in the future, or more than a year ago; check its year, or leave it out";
     OnlyOwner => "only_owner", 2306, None, "nobody else could manage your users; first make a colleague an owner";
+    RegistrantChanged { name: String } =>
+        "registrant_changed", 2304, None,
+        "the registrant of {name} has changed since this request arrived or you last read it; read its data, and decide again";
+    RegistrantGone { name: String } =>
+        "registrant_gone", 2303, None,
+        "{name} is no longer registered or has no registrant, so there is nothing to disclose; reject the request";
 }
 
 /// Why a rule stops early: a refusal, an outdated state (the accepting node then rebuilds the command), or a storage

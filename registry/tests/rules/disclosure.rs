@@ -174,7 +174,7 @@ pub fn assert_consistent(view: &View) {
 }
 
 /// A registry with a registrant, an account, two users for disclosures, and a domain that needs both of them.
-fn with_disclosure_staff() -> Fixture {
+pub fn with_disclosure_staff() -> Fixture {
     add_disclosure_staff(Fixture::with_still_clock())
 }
 

@@ -23,7 +23,7 @@ use crate::{
 };
 use operations::{ApproveDisclosure, ProposeDisclosure, ShowDisclosure};
 use registry::{
-    Command, DisclosureId, HOUR_MS, Outcome,
+    Command, DisclosureId, Freshness, HOUR_MS, Outcome,
     auth::Permission,
     contact,
     disclosure::{
@@ -156,11 +156,16 @@ pub fn show(ctx: &RequestContext) -> Result<Page, PageError> {
 /// Reveals the requester, the justification and the requested data. The journal first records who reads them.
 pub async fn reveal(ctx: RequestContext) -> PageResult {
     let (number, request) = find(&ctx)?;
-    let documents = document_cards(&ctx, &request)?;
     let reveal = ShowDisclosure { number: number.0, reason: Some(RevealForm::parse(&ctx)?.reason) };
     if let Err(refusal) = ctx.execute(reveal).await? {
         return preview::refused(&ctx, page(&ctx, number, &request, None)?, &refusal);
     }
+
+    // Older data would pass as the data that the user has read.
+    let view = ctx.panel.services.backend.view(Freshness::Linearizable).await?;
+    let ctx = RequestContext { view, ..ctx };
+    let (_, request) = find(&ctx)?;
+    let documents = document_cards(&ctx, &request)?;
     let noted = Alert::new(Severity::Info, ctx.t("look-noted"));
     Ok(page(&ctx, number, &request, Some(documents))?.alert(noted).into())
 }
@@ -222,6 +227,9 @@ fn page(
         page = page.banner(Banner::new(Severity::Warn, title, text));
     }
 
+    if request.has_registrant_changed() {
+        page = page.alert(Alert::new(Severity::Warn, ctx.t("desk-registrant-changed")));
+    }
     if request.is_letter() && request.decision.is_some() {
         let text = match request.collectable_until() {
             Some(until) => {
