@@ -7,11 +7,11 @@ use crate::{
 };
 use clap::Args;
 use registry::{
-    Command, DomainName, Reply,
+    Command, DomainName, Refusal, Reply,
     disclosure::{
         self, CollectionCode, DisclosureApplication, DisclosureEnter, DisclosureState, DocumentKind,
     },
-    tld::{self, NameLocation, NotifyWhen, RequesterKind, is_legal_basis_name},
+    tld::{self, NameLocation, RequesterKind, is_legal_basis_name},
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -51,7 +51,7 @@ pub struct EnterDisclosure {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[arg(long)]
     pub urgent: bool,
-    /// The requester asks that the registrant is not told yet. It counts where the policy has tell = "later"
+    /// The requester asks that the registrant is not told yet. It is refused unless the policy has tell = "later"
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[arg(long)]
     pub quiet: bool,
@@ -97,11 +97,9 @@ impl EnterDisclosure {
                 "the TLD's policy has no legal basis for disclosure; add one to its key `disclosure` first";
             return Err(ApiError::bad_request("ground", message));
         }
-        let basis = tld.policy.legal_basis(kind, &self.ground);
-        if self.quiet && basis.is_some_and(|basis| basis.tell == NotifyWhen::Before) {
-            let message = "on this legal basis the registrant is told at once, and can object; enter the request without \
-                secrecy only if that is acceptable";
-            return Err(ApiError::bad_request("quiet", message));
+        // The rule refuses this only from feature level 10.
+        if self.quiet && disclosure::breaks_secrecy(view, &tld.policy, kind, &self.ground)? {
+            return Err(Refusal::SecrecyUnavailable.into());
         }
         Ok(())
     }

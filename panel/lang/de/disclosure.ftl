@@ -238,4 +238,3 @@ letter-by = per Brief
 letter-answer-title = Sie senden die Antwort
 letter-answer = Dieser Antrag kam per Brief. Die Registry hat den Antragsteller daher nicht benachrichtigt.
 letter-answer-granted = Dieser Antrag kam per Brief. Die Registry hat den Antragsteller daher nicht benachrichtigt. Sie können die Daten für Ihre Antwort bis { $time } anzeigen.
-letter-no-secrecy = Die Richtlinie der TLD erlaubt auf dieser Rechtsgrundlage keine Geheimhaltung. Der Inhaber wird benachrichtigt: sofort, wenn er widersprechen kann, sonst bei der Offenlegung.

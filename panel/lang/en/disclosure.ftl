@@ -247,4 +247,3 @@ letter-by = by letter
 letter-answer-title = You send the answer
 letter-answer = This request came by letter, so the registry hasn’t told the requester.
 letter-answer-granted = This request came by letter, so the registry hasn’t told the requester. You can reveal the data for your answer until { $time }.
-letter-no-secrecy = The TLD’s policy allows no secrecy on this legal basis. The registrant will be notified: at once if they can object, or else when you disclose the data.

@@ -238,4 +238,3 @@ letter-by = par courrier
 letter-answer-title = Vous envoyez la réponse
 letter-answer = Cette demande est arrivée par courrier. Le registre n’a donc pas informé le demandeur.
 letter-answer-granted = Cette demande est arrivée par courrier. Le registre n’a donc pas informé le demandeur. Vous pouvez afficher les données pour votre réponse jusqu’au { $time }.
-letter-no-secrecy = La politique du TLD ne permet pas le secret sur cette base légale. Le titulaire sera informé immédiatement s’il peut s’opposer, sinon lors de la divulgation.

@@ -238,4 +238,3 @@ letter-by = per brief
 letter-answer-title = U verstuurt het antwoord
 letter-answer = Dit verzoek kwam per brief. De registry heeft de aanvrager daarom niet geïnformeerd.
 letter-answer-granted = Dit verzoek kwam per brief. De registry heeft de aanvrager daarom niet geïnformeerd. U kunt de gegevens voor uw antwoord tonen tot { $time }.
-letter-no-secrecy = Het beleid van de TLD staat op deze rechtsgrond geen geheimhouding toe. De houder wordt geïnformeerd: direct als hij bezwaar kan maken, anders bij de verstrekking.

@@ -41,6 +41,7 @@ pub fn of_refusal(refusal: &Refusal, text: String) -> Line {
             &["notice_id"]
         }
         (Refusal::ArrivalOutOfRange { .. }, _) => &["arrived"],
+        (Refusal::SecrecyUnavailable, _) => &["quiet"],
         (Refusal::AuctionPrice { .. }, _) => &["price"],
         (Refusal::ReasonMissing, _) => &["reason"],
         (Refusal::ApiTokenName { .. }, _) => &["name"],

@@ -314,6 +314,8 @@ async fn account_submits_json_with_its_token() {
     assert_eq!(harness.request("desk", "POST", "/disclosure", body.into(), &[]).await.status, 401);
     assert_eq!(send("police.secret", "{}").await.status, 400);
     assert_eq!(send("police.secret", &body.replace("alpha-name[.]test", "a.b.c")).await.status, 422);
+    let secret = send("police.secret", &body.replace('}', r#", "quiet": true}"#)).await;
+    assert!(secret.status == 422 && secret.text.contains("secrecy_unavailable"), "{}", secret.text);
     let taken = send("police.secret", body).await;
     assert!(taken.status == 201 && taken.text.contains("\"state\":\"granted\""), "{}", taken.text);
     assert!(!taken.text.contains(EMAIL), "{}", taken.text);

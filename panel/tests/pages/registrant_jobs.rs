@@ -355,7 +355,9 @@ async fn the_form_of_a_letter_says_what_is_wrong_and_what_the_policy_answers() {
         assert_has(&page, &["letter 33/27"]);
     }
 
-    assert_has(&fill(desk, &form, &letter(&today, &[("quiet", "yes")])).await, &["allows no secrecy"]);
+    let secret = fill(desk, &form, &letter(&today, &[("quiet", "yes")])).await;
+    assert_eq!(secret.status, 422);
+    assert_has(&secret, &["allows no secrecy"]);
     assert_lacks(&fill(desk, &form, &letter(&today, &[])).await, &["allows no secrecy"]);
 
     let uncovered = fill(desk, &form, &letter(&today, &[("kind", "anyone")])).await;

@@ -19,7 +19,7 @@ use crate::{
     types::{domain_name::DomainName, time::Timestamp},
     verification::{Claim, Claims, RegistrantKind},
 };
-use storage::{StorageError, View};
+use storage::{Read, StorageError, View};
 
 /// A registrant's contact and its id.
 pub type RegistrantContact = (ContactId, Contact);
@@ -59,6 +59,18 @@ pub fn evaluate(
         (false, 0) => Triage::Granted(terms.clone(), allowed),
         (false, _) => Triage::Open(terms.clone()),
     }
+}
+
+/// Whether the registrant would be told of a request at once, or with its grant, although it asks for secrecy. A request
+/// without a legal basis in the policy is closed, and nobody is told.
+pub fn breaks_secrecy(
+    db: &impl Read,
+    policy: &Policy,
+    who: RequesterKind,
+    ground: &str,
+) -> Result<bool, RuleError> {
+    let Some(terms) = policy.legal_basis(who, ground) else { return Ok(false) };
+    Ok(terms.tell != NotifyWhen::Later || repository::load(db)?.settings.quiet_days == 0)
 }
 
 /// Whether everybody can see this of a contact.
@@ -125,6 +137,13 @@ pub(super) fn receive(
     request.received = Some(received);
 
     let tld = tld::for_domain(ctx, &request.name)?;
+    if request.wants_secrecy
+        && Feature::SecrecyIsKeptOrRefused.is_on(ctx)?
+        && breaks_secrecy(&*ctx, &tld.policy, request.requester_kind, &request.legal_basis)?
+    {
+        return Err(Refusal::SecrecyUnavailable.into());
+    }
+
     let found = load_registrant(ctx, &request.name)?;
     let contact = found.as_ref().map(|(_, contact)| contact);
     let triage =

@@ -21,7 +21,9 @@ mod submit_request;
 mod yearly_statistics;
 
 pub use account_request::{AccountRequest, authenticate};
-pub use automatic_decision::{RegistrantContact, Triage, automatic_disclosure, evaluate, find_registrant};
+pub use automatic_decision::{
+    RegistrantContact, Triage, automatic_disclosure, breaks_secrecy, evaluate, find_registrant,
+};
 pub use collect_disclosed_data::DisclosureCollect;
 pub use data_subject::DataSubject;
 pub use enter_letter::DisclosureEnter;

@@ -646,6 +646,9 @@ refusals! {
     RegistrantGone { name: String } =>
         "registrant_gone", 2303, None,
         "{name} is no longer registered or has no registrant, so there is nothing to disclose; reject the request";
+    SecrecyUnavailable =>
+        "secrecy_unavailable", 2306, None,
+        "this legal basis allows no secrecy, so the registrant would be told; ask without secrecy only if that is acceptable";
 }
 
 /// Why a rule stops early: a refusal, an outdated state (the accepting node then rebuilds the command), or a storage

@@ -18,6 +18,7 @@ use registry::{
     },
     engine::{event::Event, tables::DISCLOSURE},
     mail::MailRecipient,
+    repository::{RepositorySettings, SettingsSet},
     tld::{DataModel, LegalBasis, NotifyWhen, Policy, RequesterKind, TldCreate},
     verification::{Claim, Claims},
 };
@@ -330,6 +331,10 @@ pub fn refusals() -> Vec<(Refusal, Refusal)> {
     let sixth = fixture.refused(&Actor::System, submit("rita", "shop.test", "rights", NAME));
     let mistyped = letter("shop.test", "crime", fixture.now().plus_ms(DAY));
     cases.push((fixture.refused(&staff_user("maria"), mistyped), Refusal::ArrivalOutOfRange { max: 180 }));
+    cases.push((
+        fixture.refused(&staff_user("maria"), secret_letter(&fixture, "crime")),
+        Refusal::SecrecyUnavailable,
+    ));
     cases.push((sixth, Refusal::TooManyRequests { max: 5 }));
     let hears = served(new_tld("hears", DataModel::Maximum, &[], "HEARS"));
     fixture.operate(create_tld(hears));
@@ -460,4 +465,49 @@ fn a_registrant_can_object_to_a_letter_that_an_account_would_get_at_once() {
     let fixture = with_objections();
     fixture.done(&staff_user("maria"), letter("shop.test", "dispute", fixture.now()));
     assert!(newest(&fixture, "shop.test").1.objection_period.is_some());
+}
+
+fn secret_letter(fixture: &Fixture, ground: &str) -> Command {
+    let Command::DisclosureEnter(mut enter) = letter("shop.test", ground, fixture.now()) else {
+        unreachable!()
+    };
+    enter.wants_secrecy = true;
+    Command::DisclosureEnter(enter)
+}
+
+#[test]
+fn secrecy_that_would_not_be_kept_is_refused() {
+    let fixture = with_disclosure_staff();
+    let assert_outcome = |expected: Option<Refusal>| {
+        // Staff decide the first ground. The second discloses at once, as over RDAP.
+        for ground in ["crime", "dispute"] {
+            let account = ("police", RequesterKind::Authority);
+            let Command::DisclosureSubmit(mut request) =
+                submit_as(&fixture.view(), account, "shop.test", ground, NAME)
+            else {
+                unreachable!()
+            };
+            request.wants_secrecy = true;
+            for (by, command) in [
+                (Actor::System, Command::DisclosureSubmit(request)),
+                (staff_user("maria"), secret_letter(&fixture, ground)),
+            ] {
+                match &expected {
+                    Some(refusal) => assert_eq!(fixture.refused(&by, command), *refusal),
+                    None => drop(fixture.done(&by, command)),
+                }
+            }
+        }
+    };
+    assert_outcome(Some(Refusal::SecrecyUnavailable));
+
+    let mut policy = fixture.stored_tld("test").policy;
+    policy.disclosure[0].tell = NotifyWhen::Later;
+    policy.disclosure[1].tell = NotifyWhen::Later;
+    fixture.operate(set_policy(&fixture, "test", policy));
+    assert_outcome(None);
+
+    let settings = RepositorySettings { quiet_days: 0, ..RepositorySettings::default() };
+    fixture.operate(Command::SettingsSet(Box::new(SettingsSet { settings })));
+    assert_outcome(Some(Refusal::SecrecyUnavailable));
 }

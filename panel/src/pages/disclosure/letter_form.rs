@@ -17,7 +17,7 @@ use operations::{DateTime, EnterDisclosure};
 use registry::{
     DomainName, Outcome, Reply,
     disclosure::{self, DisclosureApplication, DisclosureEnter, DisclosureState, DocumentKind},
-    tld::{self, NotifyWhen, RequesterKind},
+    tld::{self, RequesterKind},
     verification::Claim,
 };
 use std::collections::BTreeSet;
@@ -173,15 +173,7 @@ pub fn review_blocks(
     };
     if let Some(id) = closed {
         blocks.push(Alert::new(Severity::Warn, ctx.t(id)).into());
-    } else if enter.wants_secrecy && !allows_secrecy(ctx, enter)? {
-        blocks.push(Alert::new(Severity::Warn, ctx.t("letter-no-secrecy")).into());
     }
     blocks.push(Card::new("request", ctx.t("details")).section(Section::Properties(properties)).into());
     Ok(blocks)
-}
-
-fn allows_secrecy(ctx: &RequestContext, enter: &DisclosureEnter) -> Result<bool, PageError> {
-    let Some((_, tld)) = resolve_domain(ctx, &enter.name)? else { return Ok(false) };
-    let row = tld.policy.legal_basis(enter.requester_kind, &enter.legal_basis);
-    Ok(row.is_some_and(|row| row.tell == NotifyWhen::Later))
 }
