@@ -26,7 +26,8 @@ use crate::{
 use futures_util::future::join_all;
 use operations::{CommandDetails, approval_request};
 use registry::{
-    Command, CommandKind, Freshness, Outcome, RecordVersion, Reply as RegistryReply, SvTrid, Timestamp,
+    Command, CommandKind, Freshness, NameBinding, ObjectKind, Outcome, RecordVersion, Reply as RegistryReply,
+    SvTrid, Timestamp,
     audit::{history::CommandPreview, selection::new_bulk_number},
     auth::approval::{self, exceeds_daily_holds},
     domain::TransferStatus,
@@ -75,6 +76,8 @@ struct BulkTicket {
     number: Option<u64>,
     /// For each command, its svTRID and the fingerprint of its preview.
     planned: Vec<(SvTrid, [u8; 32])>,
+    /// What the commands share, such as a new registrant.
+    bindings: Vec<NameBinding>,
     at: Timestamp,
     /// Whether the commands need four-eyes approval.
     needs_approval: bool,
@@ -212,7 +215,9 @@ fn preview_page(
     // An update is the difference between what is stored and what was typed. The other commands stay right.
     let has_updates = batch.commands.iter().any(|(_, command)| command.kind() == CommandKind::DomainUpdate);
     let request = if has_updates { ctx.original_request.clone() } else { None };
-    let ticket = BulkTicket { batch, before, number, planned, at, needs_approval, skipped, request };
+    let bindings = shared_bindings(view, &batch)?;
+    let ticket =
+        BulkTicket { batch, before, number, planned, bindings, at, needs_approval, skipped, request };
     Ok(page.block(Block::ConfirmBar(confirm_form(ctx, &ticket, false)?)))
 }
 
@@ -419,6 +424,13 @@ enum ItemState {
     Ready(Option<RecordVersion>),
 }
 
+/// The domains are left out: each has its own fingerprint, and must not stop the others.
+fn shared_bindings(view: &View, batch: &BulkProposal) -> Result<Vec<NameBinding>, PageError> {
+    let mut bindings = NameBinding::of(view, batch.commands.iter().map(|(_, command)| command))?;
+    bindings.retain(|binding| binding.kind != ObjectKind::Domain);
+    Ok(bindings)
+}
+
 fn item_states(
     ctx: &RequestContext,
     view: &View,
@@ -427,6 +439,7 @@ fn item_states(
 ) -> Result<Vec<ItemState>, PageError> {
     let mut dry_run = DryRun::new(ctx, view, &ticket.batch.reason)?;
     dry_run.run_steps(&ticket.before)?;
+    let has_other_target = NameBinding::any_changed(view, &ticket.bindings)?;
     let mut states = Vec::new();
     for ((_, command), (svtrid, reviewed)) in ticket.batch.commands.iter().zip(&ticket.planned) {
         if let Some(outcome) = known.remove(svtrid) {
@@ -436,7 +449,7 @@ fn item_states(
         let (effects, _) = dry_run.run(command)?;
         let has_changed =
             !matches!(effects.outcome, Outcome::Refused(_)) && fingerprint(view, &effects)? != *reviewed;
-        if has_changed {
+        if has_changed || has_other_target {
             states.push(ItemState::Settled(ItemOutcome::Failed(ctx.t("batch-changed"))));
         } else {
             states.push(ItemState::Ready(RecordVersion::for_log(view, command)?));

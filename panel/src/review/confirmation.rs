@@ -19,8 +19,8 @@ use crate::{
 };
 use operations::approval_request;
 use registry::{
-    Command, CommandKind, Freshness, MINUTE_MS, Outcome, RecordVersion, Reply as RegistryReply, SvTrid,
-    Timestamp, Unavailable, auth, engine::journal, registry_lock, view,
+    Command, CommandKind, Freshness, MINUTE_MS, NameBinding, Outcome, RecordVersion, Reply as RegistryReply,
+    SvTrid, Timestamp, Unavailable, auth, engine::journal, registry_lock, view,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use storage::View;
@@ -179,7 +179,8 @@ async fn page_if_outdated(
         return Ok(Some(failure_page(ctx, ticket, &Outcome::Refused(refusal.clone()))));
     }
 
-    let has_changed = review.fingerprint != ticket.fingerprint && !ends_access(view, &ticket.command);
+    let has_other_effects = review.fingerprint != ticket.fingerprint && !ends_access(view, &ticket.command);
+    let has_changed = has_other_effects || NameBinding::any_changed(view, &ticket.bindings)?;
     if !has_changed && review.needs_approval == ticket.needs_approval && !is_expired(ctx, ticket.at) {
         return Ok(None);
     }
@@ -191,6 +192,7 @@ async fn page_if_outdated(
     ticket.svtrid = ctx.panel.services.svtrids.next();
     ticket.at = ctx.panel.services.backend.now();
     ticket.fingerprint = review.fingerprint;
+    ticket.bindings = NameBinding::of(view, [&ticket.command])?;
     ticket.needs_approval = review.needs_approval;
     let page = Box::pin(preview_page(ctx, view.clone(), ticket, &review)).await?;
     Ok(Some(page.alert(Alert::new(Severity::Warn, ctx.t("plan-stale")))))

@@ -21,7 +21,7 @@ use crate::{
 };
 use operations::{ApiError, Mutation, Prepared};
 use registry::{
-    Command, Outcome, RecordVersion, Refusal, SvTrid, Timestamp, audit::history::CommandPreview,
+    Command, NameBinding, Outcome, RecordVersion, Refusal, SvTrid, Timestamp, audit::history::CommandPreview,
     auth::required_permission,
 };
 use serde::{Deserialize, Serialize};
@@ -138,6 +138,7 @@ pub(super) struct Ticket {
     /// Whether it needs four-eyes approval.
     pub(super) needs_approval: bool,
     pub(super) record_version: Option<RecordVersion>,
+    pub(super) bindings: Vec<NameBinding>,
     /// `None`: the review can't be rebuilt.
     pub(super) request: Option<Box<OriginalRequest>>,
 }
@@ -156,6 +157,7 @@ impl Ticket {
         let is_grant = matches!(command, Command::ApprovalGrant(_));
         Ok(Ticket {
             record_version,
+            bindings: NameBinding::of(&ctx.view, [&command])?,
             request: if is_grant { None } else { ctx.original_request.clone() },
             command,
             reason,

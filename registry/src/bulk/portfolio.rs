@@ -89,14 +89,28 @@ pub(super) fn plan(
 
     // Nobody has reviewed a domain that joined the plan later.
     let joins = |other: &ChangeType| [kind, ChangeType::Create, ChangeType::Transfer].contains(other);
-    if domain.row >= planner.since
-        && object.changes(view, planner.since)?.iter().any(|it| it.kinds.iter().any(joins))
-    {
+    let has_joined = domain.row >= planner.since
+        && object.changes(view, planner.since)?.iter().any(|it| it.kinds.iter().any(joins));
+    if has_joined || has_new_contact_changed(planner)? {
         plan.leave(field, LeftReason::ChangedSince);
     } else {
         plan.add(field, target);
     }
     Ok(plan)
+}
+
+/// Whether the contact that the domains get was created, or got other data, after the review.
+fn has_new_contact_changed(planner: &Planner<'_>) -> Result<bool, PlanError> {
+    let BulkWork::Contact { new, .. } = &planner.order.work else { return Ok(false) };
+    let Some((_, contact)) = contact::by_handle(planner.view, new)? else { return Ok(false) };
+    if contact.row < planner.since {
+        return Ok(false);
+    }
+
+    let object = ChangedObject { kind: ObjectKind::Contact, name: contact.handle, ended: None };
+    let changes = object.changes(planner.view, planner.since)?;
+    let mut kinds = changes.iter().flat_map(|change| &change.kinds);
+    Ok(kinds.any(|kind| matches!(kind, ChangeType::Create | ChangeType::ContactData)))
 }
 
 /// `None`: the domain lacks the server to remove, or there is nothing to add.

@@ -2,6 +2,7 @@
 
 mod family;
 mod macros;
+pub(crate) mod name_bindings;
 pub(crate) mod record_version;
 mod step_up;
 

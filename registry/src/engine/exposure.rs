@@ -44,7 +44,8 @@ words! {
         Sessions = "sessions" =>
             "Who signed in to the control panel when, and the hashes of their cookies.",
         Approvals = "approvals" =>
-            "Each request, with its command, author, reason and decision. What each user did without approval in \
+            "Each request, with its command, author, reason and decision, and keyed hashes of the contacts that it \
+             names. What each user did without approval in \
              a day.",
         Billing = "billing" =>
             "Each registrar's balance, credit limit, charges and invoices. The registry's address and bank \

@@ -156,7 +156,12 @@ impl SubjectErase {
                 _ => false,
             };
             if has_data {
-                ctx.replace(&APPROVAL, &number, &old, &Approval { planned: None, ..old.clone() })?;
+                ctx.replace(
+                    &APPROVAL,
+                    &number,
+                    &old,
+                    &Approval { planned: None, bindings: Vec::new(), ..old.clone() },
+                )?;
             }
         }
         Ok(())

@@ -1,6 +1,11 @@
 //! A decision waits, and its target changes meanwhile. None may act on the new one unasked.
 
 use crate::{
+    auth::{
+        four_eyes_approval::with_staff,
+        users::{grant, request_as_ada, staff},
+    },
+    cases::{act, lock_act, new_case, open_case, order, people, request_lock, respond},
     disclosure::{letter, submit, with_disclosure_staff, with_objections},
     fixture::*,
     refusals::{Case, domain_lifecycle::delete},
@@ -8,9 +13,14 @@ use crate::{
 };
 use registry::{
     Actor, Command, Refusal,
-    contact::{self, ContactData},
+    cases::{CaseAction, Category, Measure},
+    contact::{self, ContactData, ContactDelete},
     disclosure::{DisclosureConfirm, DisclosureReveal, DisclosureState},
     domain::DomainCreate,
+    host::HostDelete,
+    registrar::RegistrarDelete,
+    registry_lock::{LockAction, NewLockChange},
+    tld::{DataModel, ReservationType, TldDelete},
     verification::{Claim, Claims},
 };
 
@@ -19,6 +29,17 @@ const NAME: Claims = Claims::only(Claim::Name);
 
 /// The ways in which [`SHOP`] comes to have somebody else's data.
 const CHANGES: [fn(&Fixture); 3] = [change_registrant, register_again, rename_registrant];
+
+/// The ways in which the handle `new-1` comes to mean somebody else.
+pub const REPLACEMENTS: [fn(&Fixture); 2] = [
+    |fixture| {
+        fixture.done(&ALPHA, Command::ContactDelete(ContactDelete { handle: "new-1".into() }));
+        fixture.done(&ALPHA, create_contact(contact_of("new-1", &person("Nora New"))));
+    },
+    |fixture| {
+        fixture.done(&ALPHA, update_contact(fixture, "new-1", &person("Nora New")));
+    },
+];
 
 fn person(name: &str) -> ContactData {
     let mut data = contact_data();
@@ -160,4 +181,98 @@ fn a_later_collection_gets_the_data_that_was_granted() {
             contact::by_handle(&fixture.view(), "reg-1").unwrap().map(|it| it.0)
         );
     }
+}
+
+fn with_shop() -> Fixture {
+    let fixture = with_staff(Fixture::new().with_contacts());
+    fixture.done(&ALPHA, create(thick(SHOP)));
+    fixture
+}
+
+/// The request is outdated by the change, and the same one passes if it is made afterwards.
+#[track_caller]
+fn assert_asked_again(fixture: &Fixture, command: Command, change: impl FnOnce(&Fixture)) {
+    let number = request_as_ada(fixture, command.clone());
+    change(fixture);
+    let refusal = fixture.refused(&staff("bob"), grant(number));
+    assert!(matches!(refusal, Refusal::ApprovalInvalid { .. }), "{refusal}");
+    fixture.done(&staff("bob"), grant(request_as_ada(fixture, command)));
+}
+
+fn lock_shop(fixture: &Fixture) {
+    fixture.done(&staff("ada"), request_lock(SHOP, NewLockChange::Lock(people(1))));
+    fixture.done(&Actor::System, respond(fixture, SHOP, 0, true));
+}
+
+#[test]
+fn an_approval_ends_if_its_domain_is_registered_again() {
+    assert_asked_again(&with_shop(), delete(SHOP), register_again);
+
+    // No other change outdates the end of a lock.
+    let fixture = with_shop();
+    lock_shop(&fixture);
+    assert_asked_again(&fixture, lock_act(SHOP, LockAction::End), |fixture| {
+        fixture.done(&operator().with_reason("test"), lock_act(SHOP, LockAction::End));
+        register_again(fixture);
+        lock_shop(fixture);
+    });
+}
+
+#[test]
+fn an_approval_ends_if_a_contact_that_it_names_is_replaced() {
+    let transfer = Measure::Transfer { registrar: None, registrant: Some("new-1".into()) };
+    let commands = [
+        edit_domain(SHOP, |it| it.registrant = Some("new-1".into())),
+        open_case(new_case(Category::CourtOrder, &[SHOP], Some(transfer))),
+    ];
+    for command in commands {
+        for replace in REPLACEMENTS {
+            let fixture = with_shop();
+            fixture.done(&ALPHA, create_contact(contact("new-1")));
+            assert_asked_again(&fixture, command.clone(), replace);
+        }
+    }
+}
+
+#[test]
+fn an_approval_ends_if_a_host_that_it_names_is_replaced() {
+    let fixture = with_shop().with_domain("hoster.example");
+    let host = "ns.hoster.example";
+    fixture.done(&ALPHA, create_host(host, &["208.77.190.196"]));
+    assert_asked_again(&fixture, edit_domain(SHOP, |it| it.add.hosts = name_servers(&[host])), |fixture| {
+        fixture.done(&ALPHA, Command::HostDelete(HostDelete { name: host.into() }));
+        fixture.done(&ALPHA, delete("hoster.example"));
+        fixture.done(&BETA, create(domain("hoster.example")));
+        fixture.done(&BETA, create_host(host, &["208.77.190.197"]));
+    });
+}
+
+#[test]
+fn an_approval_ends_if_a_clid_that_it_names_is_reused() {
+    for command in [move_domain("a.example", "delta"), move_all("alpha", "delta")] {
+        let fixture = with_staff(Fixture::new()).with_domain("a.example");
+        fixture.operate(create_registrar(registrar("delta")));
+        assert_asked_again(&fixture, command, |fixture| {
+            fixture.operate(Command::RegistrarDelete(RegistrarDelete { handle: "delta".into() }));
+            fixture.operate(create_registrar(registrar("delta")));
+        });
+    }
+}
+
+#[test]
+fn an_approval_ends_if_its_tld_is_created_again() {
+    let fixture = with_staff(Fixture::new());
+    assert_asked_again(&fixture, reserve_label("gov", ReservationType::Reserved), |fixture| {
+        fixture.operate(Command::TldDelete(TldDelete { name: "example".into() }));
+        fixture.operate(create_tld(new_tld("example", DataModel::Minimum, &[], "AGAIN")));
+    });
+}
+
+#[test]
+fn a_measure_spares_the_next_registration_of_a_name_in_its_case() {
+    let fixture = with_shop();
+    fixture.done(&staff("ada"), open_case(new_case(Category::Phishing, &[SHOP], None)));
+    register_again(&fixture);
+    let refusal = fixture.refused(&staff("ada"), act(1, CaseAction::Measure(order(Measure::Hold))));
+    assert!(refusal.to_string().contains("no longer registered"), "{refusal}");
 }

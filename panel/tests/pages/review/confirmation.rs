@@ -1,6 +1,7 @@
 //! A change is previewed, confirmed, and executed once.
 
-use crate::harness::{Harness, hidden_field};
+use crate::harness::{Harness, assert_has, confirm, hidden_field};
+use registry::{Actor, Command, contact::ContactDelete};
 
 #[tokio::test]
 async fn repeated_confirmation_renews_once() {
@@ -57,6 +58,23 @@ async fn stale_preview_is_shown_again() {
     assert_eq!((stale.status, harness.index()), (422, index), "nothing is done");
     let again = harness.post(user_name, "/apply", &[("ticket", &hidden_field(&stale, "ticket"))]).await;
     assert_eq!(again.status, 303, "{}", again.text);
+}
+
+#[tokio::test]
+async fn no_domain_gets_a_registrant_whose_handle_was_reused_after_the_review() {
+    for path in ["/domains/alpha-name.test/update", "/bulk"] {
+        let harness = Harness::new();
+        let handle = harness.add_contact("quay", "alpha");
+        let fields = [("names", "alpha-name.test"), ("act", "contacts"), ("owner", handle.as_str())];
+        let review = harness.post("alpha-owner", path, &fields).await;
+
+        let alpha = Actor::Registrar(harness.registrar("alpha").0);
+        harness.run_ok(&alpha, Command::ContactDelete(ContactDelete { handle }));
+        harness.add_contact("quay", "alpha");
+
+        assert_has(&confirm(&harness, "alpha-owner", &review).await, &["changed after you"]);
+        assert_eq!(harness.domain("alpha-name.test").registrant, Some(harness.contact("alpha-owner").0));
+    }
 }
 
 #[tokio::test]

@@ -5,7 +5,7 @@ use super::{
     not_found, title::TITLE_BYTES_MAX,
 };
 use crate::{
-    RecordVersion, auth, billing,
+    NameBinding, RecordVersion, auth, billing,
     crypto::keys,
     engine::{
         command::Command,
@@ -85,6 +85,7 @@ impl Rule for ApprovalGrant {
         let stale = || invalid(self.number, "was planned on what has changed since: plan it again");
         let has_record_changed =
             old.record_version.is_some() && old.record_version != RecordVersion::of(&*ctx, &command)?;
+        let has_other_target = NameBinding::any_changed(&*ctx, &old.bindings)?;
         // The requests of a bulk action are granted one by one, and still send each address one mail.
         ctx.bulk = old.bulk;
         let planned = ctx.on_behalf_of(&old.author, |ctx| {
@@ -101,7 +102,8 @@ impl Rule for ApprovalGrant {
 
         // The approval holds only for the effects that the command had when it was planned.
         let holds_anyway = only_reduces_access || registry_lock::is_end(&command);
-        if !holds_anyway && (has_record_changed || fingerprint(ctx, &command)? != old.fingerprint) {
+        let has_other_effects = has_record_changed || fingerprint(ctx, &command)? != old.fingerprint;
+        if has_other_target || has_other_effects && !holds_anyway {
             return Err(stale());
         }
 
@@ -159,7 +161,7 @@ fn decide(
         &APPROVAL,
         &number,
         old,
-        &Approval { planned: None, decision, summary, title, ..old.clone() },
+        &Approval { planned: None, bindings: Vec::new(), decision, summary, title, ..old.clone() },
     )?;
     Ok(())
 }

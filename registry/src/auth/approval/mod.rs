@@ -25,7 +25,7 @@ pub(crate) use when_required::ApprovalCheck;
 pub use when_required::DOMAINS_PER_DAY;
 
 use crate::{
-    CommandKind, DAY_MS, Feature, Outcome, RecordVersion,
+    CommandKind, DAY_MS, Feature, NameBinding, Outcome, RecordVersion,
     engine::{
         actor::Actor,
         command::Command,
@@ -72,6 +72,9 @@ pub struct Approval {
     /// After a decision: the title, if it says more than the command's name and object.
     #[serde(with = "storage::Since::<9>")]
     pub title: Option<CommandTitle>,
+    /// What the command's names meant at the request; removed with the command.
+    #[serde(with = "storage::Since::<10>")]
+    pub bindings: Vec<NameBinding>,
 }
 
 impl Record for Approval {}

@@ -4,7 +4,7 @@ use super::{
     Approval, LIFETIME_MS, PENDING_MAX, PENDING_PER_REGISTRAR_MAX, change_fingerprint::fingerprint, pending,
 };
 use crate::{
-    DAY_MS, Feature, HOUR_MS, RecordVersion,
+    DAY_MS, Feature, HOUR_MS, NameBinding, RecordVersion,
     auth::{
         self,
         sign_in::{self, UserMail},
@@ -91,6 +91,11 @@ impl Rule for ApprovalRequest {
         let number = last.map_or(1, |(number, _)| number + 1);
         let until = ctx.at.plus_ms(LIFETIME_MS);
         purge_expired(ctx)?;
+        let bindings = if Feature::DecisionsKeepTheirTarget.is_on(ctx)? {
+            NameBinding::of(&*ctx, [&*self.command])?
+        } else {
+            Vec::new()
+        };
         let new = Approval {
             planned: Some(self.command.clone()),
             command_name: self.command.name().into(),
@@ -104,6 +109,7 @@ impl Rule for ApprovalRequest {
             bulk: ctx.bulk,
             record_version: RecordVersion::for_log(&*ctx, &self.command)?,
             title: None,
+            bindings,
         };
         ctx.insert(&APPROVAL, &number, &new)?;
 

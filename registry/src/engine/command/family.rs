@@ -1,6 +1,8 @@
 //! The groups of commands that the panel, webhooks and the sandbox treat alike.
 
 /// The column `family` in the table of commands. Each variant says what a command gets by joining it.
+///
+/// The first four also say what kind of object a request for approval binds, so a released command can't join or leave them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CommandFamily {
     /// A registrar's change to the domain that the command names is a webhook event. The panel links a request for

@@ -139,7 +139,11 @@ fn unknown_registrars(db: &impl Read, policy: &Policy) -> Result<Vec<PolicyError
 
 impl Policy {
     pub(crate) fn names_registrar(&self, handle: &str) -> bool {
-        named_registrars(self).any(|(.., named)| named.eq_ignore_ascii_case(handle))
+        self.registrar_handles().any(|named| named.eq_ignore_ascii_case(handle))
+    }
+
+    pub(crate) fn registrar_handles(&self) -> impl Iterator<Item = &str> {
+        named_registrars(self).map(|(.., handle)| handle)
     }
 
     /// The errors that depend on the state or the time, all at once. `old` is `None` for a new TLD.

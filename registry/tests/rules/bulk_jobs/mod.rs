@@ -325,6 +325,19 @@ fn a_domain_that_joins_after_the_review_is_left() {
 }
 
 #[test]
+fn no_domain_gets_a_contact_that_was_replaced_after_the_review() {
+    for replace in crate::changed_targets::REPLACEMENTS {
+        let fixture = registry();
+        fixture.done(&ALPHA, create_contact(contact("new-1")));
+        let work = BulkWork::Contact { portfolio: portfolio(), old: "reg-1".into(), new: "new-1".into() };
+        let reviewed = order(&fixture, work);
+        replace(&fixture);
+        let (_, left) = run(&fixture, &ALPHA, reviewed);
+        assert_eq!(left, ["a.test contacts changed_since", "b.test contacts changed_since"]);
+    }
+}
+
+#[test]
 fn a_suspension_stops_the_registrars_job() {
     let fixture = registry();
     let before = state(&fixture);
