@@ -185,7 +185,9 @@ impl RegistryLockAct {
         self.count_request(ctx)?;
         let number = ctx.row.0;
         let until = ctx.at.plus_days(change.days_to_confirm());
+        let registrant = if Feature::DecisionsKeepTheirTarget.is_on(ctx)? { found.registrant } else { None };
         let request = LockRequest {
+            registrant,
             sponsor: found.sponsor,
             number,
             change,
@@ -234,7 +236,11 @@ fn carry_out(
     lock: &mut RegistryLock,
     request: LockRequest,
 ) -> Result<LockEvent, RuleError> {
-    if request.sponsor != found.sponsor || request.change == LockChange::Lock && found.stage.is_deleted() {
+    let has_other_registrant = request.registrant.is_some() && request.registrant != found.registrant;
+    if has_other_registrant
+        || request.sponsor != found.sponsor
+        || request.change == LockChange::Lock && found.stage.is_deleted()
+    {
         return Err(Refusal::LinkInvalid.into());
     }
 

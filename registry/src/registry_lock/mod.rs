@@ -95,6 +95,9 @@ pub struct LockRequest {
     /// Whether no mail to a contact has been sent yet. `until` moves when one is.
     #[serde(with = "storage::Since::<10>")]
     pub is_mail_unsent: bool,
+    /// The registrant at that time. The contacts don't speak for another one.
+    #[serde(with = "storage::Since::<10>")]
+    pub registrant: Option<crate::ContactId>,
 }
 
 /// The order is replicated: append only.

@@ -276,3 +276,14 @@ fn a_measure_spares_the_next_registration_of_a_name_in_its_case() {
     let refusal = fixture.refused(&staff("ada"), act(1, CaseAction::Measure(order(Measure::Hold))));
     assert!(refusal.to_string().contains("no longer registered"), "{refusal}");
 }
+
+#[test]
+fn a_requested_lock_is_not_for_the_next_registrant() {
+    for change in [change_registrant, register_again] {
+        let fixture = with_shop();
+        fixture.done(&staff("ada"), request_lock(SHOP, NewLockChange::Lock(people(1))));
+        let confirmation = respond(&fixture, SHOP, 0, true);
+        change(&fixture);
+        assert_eq!(fixture.refused(&Actor::System, confirmation), Refusal::LinkInvalid);
+    }
+}
