@@ -113,6 +113,7 @@ const NOT_SHOWN: &[(&str, &str)] = &[
     ("access_ended", "a node closes such a session by itself; `auth::revocations` shows the refusal"),
     ("variant_not_deleted", "it needs variants and transfers in redemption; the tests of the rules show it"),
     ("pending_create_replaced", "only staff decide"),
+    ("contact_changed", "only staff review"),
     ("secrecy_unavailable", "EPP has no disclosure requests"),
     ("registrant_gone", "only staff decide"),
     ("registrant_changed", "only staff decide"),

@@ -44,6 +44,7 @@ refusal-registrant-approved = In dieser TLD gibt die Registry Inhaber frei. Nur 
 refusal-recent-registrant-change = Der Inhaber oder seine E-Mail-Adresse wurde in den letzten { $days } Tagen geändert. Bitten Sie Ihren Registrar um einen Transfercode.
 refusal-variant-not-deleted = { $name } ist gelöscht, die Variante { $variant } aber nicht. Beantragen Sie den Transfer der Variante. Er umfasst beide.
 refusal-pending-create-replaced = Der Antrag für { $name } ist nicht der, den Sie geprüft haben. Prüfen Sie den Antragsteller und entscheiden Sie erneut.
+refusal-contact-changed = Die Daten von { $handle } haben sich geändert, seit Sie sie gelesen haben. Lassen Sie sie erneut anzeigen und wiederholen Sie die Prüfung.
 refusal-secrecy-unavailable = Diese Rechtsgrundlage erlaubt keine Geheimhaltung, der Inhaber würde also benachrichtigt. Fahren Sie nur dann ohne Geheimhaltung fort, wenn der Antragsteller einverstanden ist.
 refusal-registrant-changed = Der Inhaber von { $name } hat sich geändert, seit der Antrag einging oder Sie ihn zuletzt gelesen haben. Lassen Sie die Daten anzeigen und entscheiden Sie erneut.
 refusal-registrant-gone = { $name } ist nicht mehr registriert oder hat keinen Inhaber, daher gibt es nichts offenzulegen. Lehnen Sie den Antrag ab.

@@ -46,6 +46,7 @@ refusal-registrant-approved = The registry approves registrants in this TLD, so 
 refusal-recent-registrant-change = The registrant or its email address has changed in the last { $days } days. Ask your registrar for a transfer code.
 refusal-variant-not-deleted = { $name } is deleted, but its variant { $variant } is not. Request the transfer of the variant, which moves both.
 refusal-pending-create-replaced = The application for { $name } is not the one that you reviewed. Check its applicant, and decide again.
+refusal-contact-changed = The data of { $handle } has changed since you read it. Reveal it again, and repeat your review.
 refusal-secrecy-unavailable = This legal basis allows no secrecy, so the registrant would be notified. Continue without secrecy only if the requester accepts that.
 refusal-registrant-changed = The registrant of { $name } has changed since this request arrived or you last read it. Reveal the data, and decide again.
 refusal-registrant-gone = { $name } is no longer registered or has no registrant, so there is nothing to disclose. Deny the request.

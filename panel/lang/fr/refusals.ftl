@@ -44,6 +44,7 @@ refusal-registrant-approved = Dans ce TLD, le registre approuve les titulaires. 
 refusal-recent-registrant-change = Le titulaire ou son adresse e-mail a changé ces { $days } derniers jours. Demandez un code de transfert à votre bureau.
 refusal-variant-not-deleted = { $name } est supprimé, mais pas sa variante { $variant }. Demandez le transfert de la variante, qui déplace les deux.
 refusal-pending-create-replaced = La demande pour { $name } n’est pas celle que vous avez examinée. Vérifiez le demandeur, puis décidez à nouveau.
+refusal-contact-changed = Les données de { $handle } ont changé depuis votre lecture. Affichez-les à nouveau, puis refaites votre vérification.
 refusal-secrecy-unavailable = Cette base légale ne permet pas le secret : le titulaire serait informé. Ne continuez sans secret que si le demandeur l’accepte.
 refusal-registrant-changed = Le titulaire de { $name } a changé depuis l’arrivée de la demande ou votre dernière lecture. Affichez les données, puis décidez à nouveau.
 refusal-registrant-gone = { $name } n’est plus enregistré ou n’a pas de titulaire : il n’y a rien à divulguer. Refusez la demande.

@@ -44,6 +44,7 @@ refusal-registrant-approved = In deze TLD keurt de registry houders goed. Alleen
 refusal-recent-registrant-change = De houder of het e-mailadres is in de afgelopen { $days } dagen gewijzigd. Vraag uw registrar om een verhuiscode.
 refusal-variant-not-deleted = { $name } is verwijderd, maar de variant { $variant } niet. Vraag de verhuizing van de variant aan. Dan verhuizen beide.
 refusal-pending-create-replaced = De aanvraag voor { $name } is niet de aanvraag die u hebt bekeken. Controleer de aanvrager en beslis opnieuw.
+refusal-contact-changed = De gegevens van { $handle } zijn gewijzigd sinds u ze las. Bekijk ze opnieuw en herhaal uw controle.
 refusal-secrecy-unavailable = Deze rechtsgrond staat geen geheimhouding toe, dus de houder zou worden geïnformeerd. Ga alleen zonder geheimhouding verder als de aanvrager daarmee instemt.
 refusal-registrant-changed = De houder van { $name } is gewijzigd sinds het verzoek binnenkwam of u het voor het laatst las. Bekijk de gegevens en beslis opnieuw.
 refusal-registrant-gone = { $name } is niet meer geregistreerd of heeft geen houder, dus er valt niets te verstrekken. Wijs het verzoek af.

@@ -1,9 +1,7 @@
-//! Records that somebody reads the personal data of a contact. Nothing else changes. The journal keeps who did it, and
-//! the operator's reason.
+//! Records that somebody reads the personal data of a contact. The journal keeps who did it, and the operator's reason.
 
 use super::load_sponsored;
 use crate::engine::{
-    actor::Actor,
     outcome::Reply,
     refusal::{Refusal, RuleError},
     rule::{Rule, RuleContext},
@@ -26,11 +24,10 @@ impl Rule for ContactReveal {
         if ctx.by.is_client() {
             return Err(Refusal::NotOperator.into());
         }
-        load_sponsored(ctx, &self.handle)?;
-        match ctx.by {
-            Actor::Operator { reason, .. } if reason.is_empty() => Err(Refusal::ReasonMissing.into()),
-            _ => Ok(Reply::Ok),
-        }
+        let (id, contact) = load_sponsored(ctx, &self.handle)?;
+        ctx.by.ensure_reason()?;
+        crate::verification::record_reader(ctx, id, &contact)?;
+        Ok(Reply::Ok)
     }
 }
 

@@ -20,7 +20,8 @@ words! {
              discloses. A legal person's name, address, phone number and role mailbox, even if no TLD publishes \
              them. Keyed hashes show which contacts share a value.",
         Verification = "verification" =>
-            "Which contact has to prove what, why, and by when. Which registrar's attestations are being revoked.",
+            "Which contact has to prove what, why, and by when. Which registrar's attestations are being revoked. \
+             Who has read the data of a contact with a case, and its keyed hashes then.",
         Domains = "domains and hosts" =>
             "All of them, with their registrars, statuses, contacts' handles, pending transfers and pending \
              creates.",

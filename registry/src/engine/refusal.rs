@@ -649,6 +649,8 @@ refusals! {
     SecrecyUnavailable =>
         "secrecy_unavailable", 2306, None,
         "this legal basis allows no secrecy, so the registrant would be told; ask without secrecy only if that is acceptable";
+    ContactChanged { handle: String } =>
+        "contact_changed", 2304, None, "the data of {handle} has changed since you read it; read it again, and repeat your review";
 }
 
 /// Why a rule stops early: a refusal, an outdated state (the accepting node then rebuilds the command), or a storage

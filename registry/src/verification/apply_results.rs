@@ -5,6 +5,7 @@ use super::{
     affected_domains::{affected, current_affected},
     case::{CaseKey, VerificationCase, cases_of, find, write},
     notifications::email_registrant,
+    readers,
     scheduled_tasks::end,
     triggers::{RecheckReason, recheck_all},
 };
@@ -323,6 +324,7 @@ impl Rule for VerificationReview {
             .ok_or_else(|| Refusal::CaseMissing { registrant: old.handle.clone() })?;
         let good = self.verified.intersection(asked);
         let wrong = self.failed.intersection(asked);
+        readers::ensure_unchanged(ctx, id, &old, good.union(wrong))?;
 
         let mut new = old.clone();
         new.clear_refuted(good);

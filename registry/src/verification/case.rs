@@ -20,6 +20,7 @@ use crate::{
     },
 };
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 use storage::{Read, Record, StorageError};
 use words::words;
 
@@ -77,6 +78,9 @@ pub struct VerificationCase {
     /// Since when the mail that announces the current deadline is unsent. Meanwhile no deadline passes.
     #[serde(with = "storage::Since::<10>")]
     pub unsent_since: Option<Timestamp>,
+    /// The staff users who have read the registrant's data, each with what they last saw.
+    #[serde(with = "storage::Since::<10>")]
+    pub(super) readers: BTreeMap<Box<str>, contact::ClaimHashes>,
 }
 
 impl Record for VerificationCase {}

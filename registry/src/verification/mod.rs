@@ -13,6 +13,7 @@ mod list_open_cases;
 mod notifications;
 mod open_emailed_link;
 pub mod provider_result;
+mod readers;
 mod revoke_attestations;
 mod scheduled_tasks;
 mod signed_email_link;
@@ -36,6 +37,7 @@ pub(crate) use notifications::resend_link;
 pub use open_emailed_link::{
     JoinedLink, OpenedLink, address_link, is_mailbox_unpublished, joined_link, open_joined_link, open_link,
 };
+pub(crate) use readers::record_reader;
 pub use revoke_attestations::{AttestationRevocation, RevokeAttestations};
 pub(crate) use revoke_attestations::{next_revocation_task, run_revocation_task};
 pub use scheduled_tasks::SuspensionLimit;

@@ -468,6 +468,7 @@ pub(super) fn new_case(
         next: hold,
         after: None,
         periods: Periods::of(policy),
+        readers: Default::default(),
         unsent_since: None,
     };
     case.schedule(ctx.at);

@@ -8,19 +8,23 @@ use crate::{
     cases::{act, lock_act, new_case, open_case, order, people, request_lock, respond},
     disclosure::{letter, submit, with_disclosure_staff, with_objections},
     fixture::*,
-    refusals::{Case, domain_lifecycle::delete},
+    refusals::{
+        Case,
+        domain_lifecycle::delete,
+        registrant_verification::{review, verifying},
+    },
     scenario_runner::disclosure::{decision, newest, staff_user},
 };
 use registry::{
     Actor, Command, Refusal,
     cases::{CaseAction, Category, Measure},
-    contact::{self, ContactData, ContactDelete},
+    contact::{self, ContactData, ContactDelete, ContactReveal},
     disclosure::{DisclosureConfirm, DisclosureReveal, DisclosureState},
     domain::DomainCreate,
     host::HostDelete,
     registrar::RegistrarDelete,
     registry_lock::{LockAction, NewLockChange},
-    tld::{DataModel, ReservationType, TldDelete},
+    tld::{DataModel, PendingState, ReservationType, TldDelete},
     verification::{Claim, Claims},
 };
 
@@ -98,7 +102,35 @@ pub fn refusals() -> Vec<Case> {
         Refusal::RegistrantGone { name: SHOP.into() },
     ));
     fixture.done(&maria, decision(&fixture, SHOP, Claims::NONE, false));
+
+    let unread = with_unread_name().refused(&staff("ada"), review("reg-1", NAME, Claims::NONE));
+    cases.push((unread, Refusal::ContactChanged { handle: "reg-1".into() }));
     cases
+}
+
+fn read_contact(fixture: &Fixture, user: &str) {
+    fixture.done(&staff(user), Command::ContactReveal(ContactReveal { handle: "reg-1".into() }));
+}
+
+/// A registrant with a verification case has got another name after ada read it.
+fn with_unread_name() -> Fixture {
+    let fixture = with_staff(verifying(PendingState::In));
+    fixture.done(&ALPHA, create(thick(SHOP)));
+    read_contact(&fixture, "ada");
+    rename_registrant(&fixture);
+    fixture
+}
+
+#[test]
+fn a_review_verifies_only_the_values_that_its_author_has_read() {
+    let fixture = with_unread_name();
+    let verify = |claims| review("reg-1", claims, Claims::NONE);
+    read_contact(&fixture, "bob");
+    assert_eq!(fixture.refused(&staff("ada"), verify(NAME)).reason(), "contact_changed");
+    fixture.done(&staff("ada"), verify(Claims::only(Claim::Address)));
+
+    read_contact(&fixture, "ada");
+    fixture.done(&staff("ada"), verify(NAME));
 }
 
 #[test]
