@@ -207,14 +207,7 @@ impl Context {
     pub(crate) async fn submit_or_store(&self, prepared: Prepared) -> Result<SubmittedCommand, ApiError> {
         // A dry run saves nothing, so it can't take a change back.
         let version = if self.is_dry_run() { None } else { prepared.record_version };
-        let mut submitted =
-            self.execute_or_store(&prepared.issuer(&self.actor)?, prepared.command, version).await?;
-        if prepared.has_common_password {
-            submitted
-                .warnings
-                .push("this password is common, and easy to guess; set a generated one instead".into());
-        }
-        Ok(submitted)
+        self.execute_or_store(&prepared.issuer(&self.actor)?, prepared.command, version).await
     }
 
     /// Like [`Context::submit`], for one step of a workflow.

@@ -65,9 +65,6 @@ pub struct Prepared {
     pub reason: String,
     requires_reason: bool,
     pub(crate) record_version: Option<RecordVersion>,
-    /// Whether it sets an EPP password that is easy to guess. Only its author is told: a stored list of such registrars
-    /// would help a thief.
-    pub has_common_password: bool,
 }
 
 impl Prepared {
@@ -84,16 +81,11 @@ impl Prepared {
 
     /// A command that [`Context::submit`] accepts only with a reason.
     pub fn with_reason(command: Command, reason: String) -> Prepared {
-        Prepared { command, reason, requires_reason: true, record_version: None, has_common_password: false }
+        Prepared { command, reason, requires_reason: true, record_version: None }
     }
 
     pub fn with_optional_reason(command: Command, reason: String) -> Prepared {
-        Prepared { command, reason, requires_reason: false, record_version: None, has_common_password: false }
-    }
-
-    /// Notes whether the command sets a common EPP password.
-    pub(crate) fn with_common_password(self, has_common_password: bool) -> Prepared {
-        Prepared { has_common_password, ..self }
+        Prepared { command, reason, requires_reason: false, record_version: None }
     }
 
     /// `actor` with the reason of this command.

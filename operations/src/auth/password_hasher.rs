@@ -4,7 +4,7 @@ use crate::{ApiError, ApiErrorKind, Secret};
 use registry::{
     auth,
     crypto::{
-        password_hash::{self, SALT_LEN, is_common},
+        password_hash::{self, SALT_LEN},
         seal::{Keys, NONCE_BYTES, SealError, Sealed},
     },
     registrar::fold_handle,
@@ -40,10 +40,6 @@ impl PasswordHasher {
     pub async fn seal_for_user(&self, name: &str, password: Secret) -> Result<Sealed, ApiError> {
         let validated = auth::validate_password(password.expose(), name);
         validated.map_err(|reason| ApiError::bad_request("password_unusable", reason.to_string()))?;
-        if is_common(password.expose(), name) {
-            let message = "this password is too common; use several unrelated words";
-            return Err(ApiError::bad_request("password_unusable", message));
-        }
         self.hash(name.to_owned(), password, auth::seal_password).await
     }
 
@@ -100,26 +96,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn common_passwords_are_recognized() {
-        for common in [
-            "password1234",
-            "P@ssw0rd2027!",
-            "1q2w3e4r5t6y",
-            "123456789012",
-            "iloveyouiloveyou",
-            "kestrel-ops1",
-        ] {
-            assert!(is_common(common, "kestrel-ops"), "{common}");
-        }
-        for good in ["tide lantern oak moss", "Kq7tR2xW5zD8", "größe über maß und zahl", "83#07!5520cat91%4"]
-        {
-            assert!(!is_common(good, "kestrel-ops"), "{good}");
-        }
-    }
-
-    #[test]
     fn accepts_only_passwords_that_epp_can_carry() {
-        for good in ["12345678", "alpha-secret", "pass word äöü!", "longer than EPP carries by itself"] {
+        for good in ["Kq7tR2xW", "alpha-secret", "pass word äöü!", "longer than EPP carries by itself"] {
             assert!(validate_epp_password(good, "alpha").is_ok(), "{good}");
         }
         for bad in ["", "1234567", " 12345678", "12345678 ", "1234  5678", "1234\t5678", "1234\n5678"] {

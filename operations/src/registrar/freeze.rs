@@ -7,7 +7,6 @@ use crate::{
 use clap::Args;
 use registry::{
     Command,
-    crypto::password_hash,
     registrar::{RegistrarFreeze, RegistrarUnfreeze},
 };
 use schemars::JsonSchema;
@@ -69,8 +68,6 @@ pub struct UnfreezeRegistrar {
 
 impl Mutation for UnfreezeRegistrar {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
-        let is_common =
-            self.password.as_ref().is_some_and(|it| password_hash::is_common(it.expose(), &self.handle));
         let password = match self.password {
             Some(password) => {
                 Some(context.services().hasher.seal_for_registrar(&self.handle, password).await?)
@@ -78,7 +75,6 @@ impl Mutation for UnfreezeRegistrar {
             None => None,
         };
         let unfreeze = RegistrarUnfreeze { handle: self.handle, password };
-        Ok(Prepared::with_optional_reason(Command::RegistrarUnfreeze(Box::new(unfreeze)), self.reason)
-            .with_common_password(is_common))
+        Ok(Prepared::with_optional_reason(Command::RegistrarUnfreeze(Box::new(unfreeze)), self.reason))
     }
 }

@@ -32,7 +32,6 @@ use registry::{
     Command, CommandField, Refusal, Reply,
     auth::Permission,
     auth::api_token,
-    crypto::password_hash,
     registrar::{self, AccessChange, Edit, PostalAddress, Registrar, RegistrarProfile, SESSIONS_DEFAULT},
 };
 use schemars::JsonSchema;
@@ -109,7 +108,6 @@ impl Mutation for CreateRegistrar {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
         let certificate = self.certificate.as_deref().map(parse_certificate).transpose()?;
         let allow_from = parse_networks(&self.allow_from)?;
-        let is_common = password_hash::is_common(self.password.expose(), &self.handle);
         let password = context.services().hasher.seal_for_registrar(&self.handle, self.password).await?;
 
         let country = self.address.as_ref().map(|address| address.country.clone()).unwrap_or_default();
@@ -133,7 +131,7 @@ impl Mutation for CreateRegistrar {
             allow_from,
             sessions_max: self.sessions_max.unwrap_or(SESSIONS_DEFAULT),
         };
-        Ok(Prepared::new(Command::RegistrarCreate(Box::new(create))).with_common_password(is_common))
+        Ok(Prepared::new(Command::RegistrarCreate(Box::new(create))))
     }
 }
 
@@ -331,11 +329,10 @@ pub struct SetRegistrarPassword {
 
 impl Mutation for SetRegistrarPassword {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
-        let is_common = password_hash::is_common(self.password.expose(), &self.handle);
         let password = context.services().hasher.seal_for_registrar(&self.handle, self.password).await?;
         let change =
             registrar::RegistrarPassword { handle: self.handle, password, ends_sessions: self.end_sessions };
-        Ok(Prepared::new(Command::RegistrarPassword(Box::new(change))).with_common_password(is_common))
+        Ok(Prepared::new(Command::RegistrarPassword(Box::new(change))))
     }
 }
 

@@ -10,7 +10,6 @@ use registry::{
         sign_in::{OnboardedRegistrar, RegistrarOnboard},
     },
     billing::{self, AccountSet},
-    crypto::password_hash,
     registrar::{self, RegistrarCreate, RegistrarPassword, RegistrarProfile, SESSIONS_DEFAULT},
     tld,
 };
@@ -124,7 +123,6 @@ impl Mutation for OnboardRegistrar {
         let user = invite.command(context).await?;
 
         let handle = self.handle;
-        let is_common = password_hash::is_common(self.password.expose(), &handle);
         let password = context.services().hasher.seal_for_registrar(&handle, self.password).await?;
         let registrar = match self.name.filter(|_| imported.is_none()) {
             None => {
@@ -140,7 +138,7 @@ impl Mutation for OnboardRegistrar {
             })),
         };
         let onboard = Command::RegistrarOnboard(Box::new(RegistrarOnboard { registrar, accounts, user }));
-        Ok(Prepared::new(onboard).with_common_password(is_common))
+        Ok(Prepared::new(onboard))
     }
 }
 

@@ -15,7 +15,6 @@ code-hint = Die App zeigt alle 30 Sekunden einen neuen Code.
 code-foot = Anmeldung als { $name }.
 code-used = Dieser Code wurde bereits verwendet. Warten Sie auf den nächsten.
 code-wrong = Falscher Code. Geben Sie den aktuellen Code aus Ihrer Authenticator-App ein.
-epp-password-is-common = Dieses Passwort ist verbreitet und leicht zu erraten. Trotzdem verwenden.
 codes-refused = Nach zu vielen falschen Codes werden Codes abgelehnt, bis sich Ihr Passwort ändert. Verwenden Sie einen Passkey oder Wiederherstellungscode, oder setzen Sie Ihr Passwort auf der Anmeldeseite zurück.
 user-codes-refused = Codes abgelehnt
 user-codes-refused-text = Jemand mit dem Passwort oder einer Sitzung dieses Benutzers hat zu viele falsche Codes eingegeben. Codes werden abgelehnt, bis sich das Passwort ändert.

@@ -15,7 +15,6 @@ code-hint = The app shows a new code every 30 seconds.
 code-foot = Signing in as { $name }.
 code-used = This code has already been used. Wait for the next one.
 code-wrong = Incorrect code. Enter the current code from your authenticator app.
-epp-password-is-common = This password is common, and easy to guess. Use it anyway.
 codes-refused = After too many wrong codes, codes are refused until your password changes. Use a passkey or a recovery code, or reset your password on the sign-in page.
 user-codes-refused = Codes refused
 user-codes-refused-text = Somebody with this user’s password or session has entered too many wrong codes. Codes are refused until the password changes.

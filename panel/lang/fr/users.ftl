@@ -15,7 +15,6 @@ code-hint = L’application affiche un nouveau code toutes les 30 secondes.
 code-foot = Connexion en tant que { $name }.
 code-used = Ce code a déjà été utilisé. Attendez le suivant.
 code-wrong = Code incorrect. Saisissez le code actuel de votre application d’authentification.
-epp-password-is-common = Ce mot de passe est courant et facile à deviner. L’utiliser quand même.
 codes-refused = Après trop de codes erronés, les codes sont refusés jusqu’au changement de votre mot de passe. Utilisez une clé d’accès ou un code de récupération, ou réinitialisez votre mot de passe sur la page de connexion.
 user-codes-refused = Codes refusés
 user-codes-refused-text = Quelqu’un qui détient le mot de passe ou une session de cet utilisateur a saisi trop de codes erronés. Les codes sont refusés jusqu’au changement du mot de passe.

@@ -15,7 +15,6 @@ code-hint = De app toont elke 30 seconden een nieuwe code.
 code-foot = Inloggen als { $name }.
 code-used = Deze code is al gebruikt. Wacht op de volgende.
 code-wrong = Onjuiste code. Voer de huidige code uit uw authenticator-app in.
-epp-password-is-common = Dit wachtwoord is gangbaar en makkelijk te raden. Toch gebruiken.
 codes-refused = Na te veel foute codes worden codes geweigerd totdat uw wachtwoord wijzigt. Gebruik een passkey of herstelcode, of stel uw wachtwoord opnieuw in op de inlogpagina.
 user-codes-refused = Codes geweigerd
 user-codes-refused-text = Iemand met het wachtwoord of een sessie van deze gebruiker heeft te veel foute codes ingevoerd. Codes worden geweigerd totdat het wachtwoord wijzigt.

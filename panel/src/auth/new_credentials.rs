@@ -41,12 +41,10 @@ pub async fn password(ctx: &RequestContext, user: &str, page: &Page) -> Result<S
     let NewPasswordForm { password, repeat } = NewPasswordForm::parse(ctx)?;
     let (field, id) = match auth::validate_password(&password, user) {
         Err(WeakPassword::Length | WeakPassword::TooShortForUser) => ("password", "accounts-password-length"),
+        Err(WeakPassword::Common) => ("password", "password-common"),
         Err(_) => ("password", "accounts-password-weak"),
         Ok(()) if password != repeat => ("repeat", "accounts-password-differs"),
-        Ok(()) => match ctx.panel.services.seal_user_password(user, Secret::new(password)).await {
-            Err(error) if error.reason == "password_unusable" => ("password", "password-common"),
-            sealed => return Ok(sealed?),
-        },
+        Ok(()) => return Ok(ctx.panel.services.seal_user_password(user, Secret::new(password)).await?),
     };
     Err(page.error_in_field(field, &ctx.t(id)))
 }

@@ -208,12 +208,10 @@ pub async fn build(
     prepared: Result<Prepared, ApiError>,
     dialog: Dialog,
 ) -> Result<Result<Page, Alert>, PageError> {
-    let Prepared { mut command, reason, has_common_password, .. } = match prepared {
+    let Prepared { mut command, reason, .. } = match prepared {
         Ok(prepared) => prepared,
         Err(error) => return Ok(Err(error_alert(ctx, error)?)),
     };
-    let dialog =
-        if has_common_password { dialog.acknowledge(ctx.t("epp-password-is-common")) } else { dialog };
     let view = ctx.latest_view().await;
     let review = Review::new(ctx, &view, &mut command, &reason, &dialog)?;
     if let Some(refusal) = review.refusal() {

@@ -168,9 +168,8 @@ async fn registrars_log_in_with_the_credentials_set() {
         handle: handle.into(),
         password: Secret::new(password.into()),
     };
-    let receipt = client.call(&change("alpha", "password")).await.unwrap();
-    assert!(opens("password") && receipt.warnings.concat().contains("easy to guess"), "{receipt:?}");
-    assert_eq!(client.call(&change("Alpha", "other-secret")).await.unwrap().warnings, [""; 0]);
+    assert_eq!(api_error(client.call(&change("alpha", "password123")).await).reason, "password_unusable");
+    client.call(&change("Alpha", "other-secret")).await.unwrap();
     assert!(opens("other-secret") && !opens("alpha-secret"));
 
     assert_eq!(api_error(client.call(&change("nobody", "other-secret")).await).reason, "not_found");

@@ -31,11 +31,14 @@ pub enum WeakPassword {
     Repetitive,
     #[error("a password is not the clID")]
     SameAsName,
+    #[error("this password is too common; use several unrelated words")]
+    Common,
     #[error("it is the old one")]
     Unchanged,
 }
 
 /// Checks a new password. Length matters; no particular kinds of characters are required (NIST SP 800-63B).
+/// No rule may ask this: the list of common passwords can change.
 pub fn validate(password: &str, handle: &str) -> Result<(), WeakPassword> {
     let password = normalize(password);
     let different: BTreeSet<char> = password.chars().collect();
@@ -45,14 +48,16 @@ pub fn validate(password: &str, handle: &str) -> Result<(), WeakPassword> {
         Err(WeakPassword::Repetitive)
     } else if password.eq_ignore_ascii_case(handle) {
         Err(WeakPassword::SameAsName)
+    } else if is_common(&password, handle) {
+        Err(WeakPassword::Common)
     } else {
         Ok(())
     }
 }
 
 /// Whether a list of leaked passwords has it (NIST SP 800-63B), or it is such a password or the user's name with the
-/// usual disguises: capitals, doubling, or a few digits and symbols around it. No rule may ask this: the list can change.
-pub fn is_common(password: &str, user: &str) -> bool {
+/// usual disguises: capitals, doubling, or a few digits and symbols around it.
+fn is_common(password: &str, user: &str) -> bool {
     /// More characters than this around a word can be a secret of their own.
     const AFFIX_MAX: usize = 8;
 
@@ -61,7 +66,8 @@ pub fn is_common(password: &str, user: &str) -> bool {
         .filter(|stem| lower.len() - stem.len() <= AFFIX_MAX);
     let half = lower.split_at_checked(lower.len() / 2).and_then(|(one, other)| (one == other).then_some(one));
     let is_known = |text: &str| {
-        [user, "namingo", "registry"].contains(&text) || passwords::analyzer::is_common_password(text)
+        [user, "namingo", "registry"].iter().any(|name| name.eq_ignore_ascii_case(text))
+            || passwords::analyzer::is_common_password(text)
     };
     [password, lower.as_str()].into_iter().chain(stem).chain(half).any(is_known)
 }
@@ -179,6 +185,24 @@ mod tests {
         let decomposed = "smo\u{308}rga\u{30a}s\u{a0}bord";
         assert!(verify(&keys, "main", "alpha", &sealed, decomposed).unwrap());
         assert!(!verify(&keys, "main", "alpha", &sealed, "smorgas bord").unwrap());
+    }
+
+    #[test]
+    fn common_passwords_are_refused() {
+        for common in [
+            "password1234",
+            "P@ssw0rd2027!",
+            "1q2w3e4r5t6y",
+            "123456789012",
+            "iloveyouiloveyou",
+            "kestrel-ops1",
+        ] {
+            assert_eq!(validate(common, "Kestrel-Ops"), Err(WeakPassword::Common), "{common}");
+        }
+        for good in ["tide lantern oak moss", "Kq7tR2xW5zD8", "größe über maß und zahl", "83#07!5520cat91%4"]
+        {
+            assert_eq!(validate(good, "Kestrel-Ops"), Ok(()), "{good}");
+        }
     }
 
     #[test]

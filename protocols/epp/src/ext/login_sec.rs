@@ -117,12 +117,6 @@ impl SecurityEvent {
         SecurityEvent::warning("password", format!("change the password: {reason}"))
     }
 
-    /// The password is accepted, but easy to guess. The type `password` is for expiry, so this is a custom event.
-    pub fn common_password() -> SecurityEvent {
-        let text = "this password is common, and easy to guess; change it";
-        SecurityEvent { name: Some("commonPassword"), ..SecurityEvent::warning("custom", text) }
-    }
-
     /// A new password was refused.
     pub fn new_password(reason: &str) -> SecurityEvent {
         SecurityEvent { is_error: true, ..SecurityEvent::warning("newPW", reason) }

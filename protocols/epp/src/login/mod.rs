@@ -246,8 +246,6 @@ impl<B: Backend> Session<B> {
         let events = [
             until.and_then(|until| SecurityEvent::certificate(until, self.backend.now())),
             weak.map(|weak| SecurityEvent::weak_password(&weak.to_string())),
-            password_hash::is_common(password.reveal(), &registrar.handle)
-                .then(SecurityEvent::common_password),
             self.peer.tls_info.is_tls12.then(SecurityEvent::old_tls),
             failed.map(SecurityEvent::failed_logins),
         ];

@@ -48,7 +48,7 @@ pub struct TestServer<B> {
     sequence: AtomicU64,
 }
 
-fn keys() -> Keys {
+pub fn keys() -> Keys {
     Keys::new(&BTreeMap::from([(1, [7; 64])]))
 }
 

@@ -1,6 +1,7 @@
 //! Tests login security (RFC 8807): the place of the password, which new ones are accepted, and the warnings.
 
-use crate::harness::{OBJECTS, TestServer, login, login_with};
+use crate::harness::{OBJECTS, TestServer, keys, login, login_with};
+use registry::{Command, crypto::password_hash, registrar::RegistrarPassword};
 
 const LOGIN_SEC: &str = "urn:ietf:params:xml:ns:epp:loginSec-1.0";
 const PLACEHOLDER: &str = "[LOGIN-SECURITY]";
@@ -82,15 +83,17 @@ async fn failed_logins_are_reported_once_if_announced() {
 }
 
 #[tokio::test]
-async fn a_common_password_is_accepted_with_a_warning_at_each_login() {
+async fn a_common_password_is_refused_as_a_new_one_but_a_stored_one_still_logs_in() {
     let server = TestServer::new();
-    let warning = "type=\"custom\" name=\"commonPassword\" level=\"warning\"";
-    for (password, new, is_warned) in
-        [("alpha-secret", "password", true), ("password", "", true), ("password", "Kq7tR2xW5zD8", false)]
-    {
-        let mut client = server.connect().await;
-        let login = login_with("alpha", password, new, ("1.0", "en"), &OBJECTS, &[LOGIN_SEC]);
-        assert_eq!(client.expect(&login, 1000).await.contains(warning), is_warned, "{password} {new}");
-        client.assert_schema_valid();
-    }
+    let with_new = |password, new| login_with("alpha", password, new, ("1.0", "en"), &OBJECTS, &[LOGIN_SEC]);
+    let mut client = server.connect().await;
+    let response = client.expect(&with_new("alpha-secret", "password123"), 2306).await;
+    assert!(response.contains("too common"), "{response}");
+
+    let password = password_hash::seal(&keys(), "main", "alpha", [1; 16], [2; 12], "password123").unwrap();
+    let stored = RegistrarPassword { handle: "alpha".into(), password, ends_sessions: false };
+    server.operate(Command::RegistrarPassword(Box::new(stored)));
+    let response = client.expect(&with_new("password123", ""), 1000).await;
+    assert!(response.contains("change the password: this password is too common"), "{response}");
+    client.assert_schema_valid();
 }
