@@ -130,7 +130,7 @@ async fn creates_registrars_and_sets_passwords() {
     let given = ["--data-dir", ".", "registrar", "set-password", "alpha", "--password-stdin"];
     let output = run(node.data_dir(), "from-stdin\n", &given).await;
     assert!(
-        output.out.starts_with("registrar alpha has a new password (svTRID "),
+        output.out.starts_with("registrar alpha has a new password, and its EPP sessions end (svTRID "),
         "{}{}",
         output.out,
         output.err

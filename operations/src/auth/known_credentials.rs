@@ -66,7 +66,7 @@ fn command(credential: &KnownCredential) -> String {
         UserEmail => format!("namingo-admin user email {owner}"),
         UserCertificate => format!("namingo-admin user certificate revoke {owner} {name}"),
         UnixUser => format!("namingo-admin user unix-user remove {owner} {name}"),
-        EppPassword => format!("namingo-admin registrar set-password {owner} --end-sessions"),
+        EppPassword => format!("namingo-admin registrar set-password {owner}"),
         EppCertificate => format!("namingo-admin registrar update {owner} --revoke-certificate {name}"),
         Network => format!("namingo-admin registrar update {owner} --disallow-from {name}"),
         ApiToken => format!("namingo-admin registrar api-token revoke {owner} --name={name}"),

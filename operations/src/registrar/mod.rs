@@ -312,7 +312,7 @@ impl Query for ShowRegistrar {
     }
 }
 
-/// Sets a registrar's EPP password.
+/// Sets a registrar's EPP password. If staff do that, its open EPP sessions end on every node.
 #[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct SetRegistrarPassword {
@@ -321,17 +321,14 @@ pub struct SetRegistrarPassword {
     /// The new password.
     #[arg(skip)]
     pub password: Secret,
-    /// Also end its open EPP sessions on every node, as after a theft
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    #[arg(long)]
-    pub end_sessions: bool,
 }
 
 impl Mutation for SetRegistrarPassword {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
         let password = context.services().hasher.seal_for_registrar(&self.handle, self.password).await?;
-        let change =
-            registrar::RegistrarPassword { handle: self.handle, password, ends_sessions: self.end_sessions };
+        // Staff replace a password that is lost or stolen. A registrar replaces its own as a routine.
+        let ends_sessions = context.actor().is_operator();
+        let change = registrar::RegistrarPassword { handle: self.handle, password, ends_sessions };
         Ok(Prepared::new(Command::RegistrarPassword(Box::new(change))))
     }
 }

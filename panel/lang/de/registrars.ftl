@@ -105,7 +105,6 @@ abuse-email = Abuse-E-Mail
 abuse-phone = Abuse-Telefon
 epp-password = EPP-Passwort
 epp-password-hint = Mindestens 8 Zeichen. Kopieren Sie es jetzt, es wird nicht noch einmal angezeigt.
-epp-end-sessions = Offene EPP-Sitzungen beenden
 epp-sessions = EPP-Sitzungen
 registrar-suspend = Registrar sperren
 registrar-suspend-title = { $name } sperren

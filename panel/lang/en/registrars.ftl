@@ -105,7 +105,6 @@ abuse-email = Abuse email
 abuse-phone = Abuse phone
 epp-password = EPP password
 epp-password-hint = At least 8 characters. Copy it now, because it won’t be shown again.
-epp-end-sessions = End its open EPP sessions
 epp-sessions = EPP sessions
 registrar-suspend = Suspend registrar
 registrar-suspend-title = Suspend { $name }

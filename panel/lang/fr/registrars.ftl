@@ -105,7 +105,6 @@ abuse-email = E-mail pour les abus
 abuse-phone = Téléphone pour les abus
 epp-password = Mot de passe EPP
 epp-password-hint = 8 caractères au moins. Copiez-le maintenant, il ne sera plus affiché.
-epp-end-sessions = Fermer ses sessions EPP ouvertes
 epp-sessions = Sessions EPP
 registrar-suspend = Suspendre le bureau
 registrar-suspend-title = Suspendre { $name }

@@ -105,7 +105,6 @@ abuse-email = E-mail voor misbruik
 abuse-phone = Telefoon voor misbruik
 epp-password = EPP-wachtwoord
 epp-password-hint = Minstens 8 tekens. Kopieer het nu; het wordt niet opnieuw getoond.
-epp-end-sessions = Open EPP-sessies beëindigen
 epp-sessions = EPP-sessies
 registrar-suspend = Registrar schorsen
 registrar-suspend-title = { $name } schorsen

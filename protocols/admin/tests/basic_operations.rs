@@ -164,7 +164,6 @@ async fn registrars_log_in_with_the_credentials_set() {
     };
     assert!(opens("alpha-secret"));
     let change = |handle: &str, password: &str| operations::SetRegistrarPassword {
-        end_sessions: false,
         handle: handle.into(),
         password: Secret::new(password.into()),
     };

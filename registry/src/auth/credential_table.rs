@@ -15,7 +15,6 @@ words! {
     /// object.
     pub enum Revocation {
         SetEppPassword = "`registrar set-password`",
-        EndEppSessions = "`registrar set-password --end-sessions`",
         RevokeEppCertificate = "the revocation of its certificate",
         WithdrawNetwork = "the withdrawal of its network",
         SuspendRegistrar = "`registrar suspend`",
@@ -79,10 +78,10 @@ macro_rules! credentials {
 
 credentials! {
     EppLogin "EPP password"
-        ends [SetEppPassword, EndEppSessions, ReplaceCredentials]
+        ends [SetEppPassword, ReplaceCredentials]
         pauses [RevokeEppCertificate, WithdrawNetwork, SuspendRegistrar, Freeze];
     EppSession "EPP session"
-        ends [EndEppSessions, SuspendRegistrar, Freeze, ReplaceCredentials]
+        ends [SetEppPassword, SuspendRegistrar, Freeze, ReplaceCredentials]
         pauses [RevokeEppCertificate, WithdrawNetwork];
     ApiToken "API token"
         ends [RevokeApiToken, ReplaceCredentials] pauses [WithdrawNetwork, SuspendRegistrar, Freeze];

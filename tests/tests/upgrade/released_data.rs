@@ -334,7 +334,7 @@ const COMMANDS: &str = r#"
     user suspend sam --reason stolen
     user resume sam
     zone provider update quay --extra-address 127.0.0.1=[::1]:5353
-    registrar set-password delta --end-sessions
+    registrar set-password delta
     registrar write-budget --max-wait-seconds 3
     disclosure account token police-nl --reason lost
     duty set icann-api isle --url https://127.0.0.1:1 --password-file DIR/icann.password

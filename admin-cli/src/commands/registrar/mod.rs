@@ -84,13 +84,11 @@ pub enum RegistrarCommand {
         namingo-admin registrar checklist\n  \
         namingo-admin registrar checklist alpha")]
     Checklist(operations::ShowChecklists),
-    /// Give a registrar a new password.
+    /// Give a registrar a new password, and end its EPP sessions.
     ///
-    /// Open sessions go on, unless you pass --end-sessions. Without a password option,
-    /// a password is generated and shown once.
+    /// Without a password option, a password is generated and shown once.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin registrar set-password alpha\n  \
-        namingo-admin registrar set-password alpha --end-sessions\n  \
         namingo-admin registrar set-password alpha --password-stdin < alpha.password")]
     SetPassword {
         #[command(flatten)]
@@ -195,8 +193,8 @@ impl RegistrarCommand {
             RegistrarCommand::SetPassword { mut request, password } => {
                 let chosen = password.choose()?;
                 request.password = chosen.password.clone();
-                let sessions = if request.end_sessions { ", and its EPP sessions end" } else { "" };
-                let what = format!("registrar {} has a new password{sessions}", request.handle);
+                let what =
+                    format!("registrar {} has a new password, and its EPP sessions end", request.handle);
                 Submission::from_result(client.call(&request).await)?.render(&what, chosen.secrets())
             }
             RegistrarCommand::Suspend(request) => freeze::suspend(&client, &request).await,

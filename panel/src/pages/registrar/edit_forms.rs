@@ -3,7 +3,7 @@
 use super::{find, path};
 use crate::{
     components::{Field, Form, Page},
-    forms::{self, Checkbox, Edited, Email, Lines, Number, Optional, OrShow, Password, form},
+    forms::{self, Edited, Email, Lines, Number, Optional, OrShow, Password, form},
     page_error::PageError,
     page_response::PageResult,
     pages::contact::form::countries,
@@ -51,14 +51,7 @@ form! {
     pub struct EppPasswordForm(ctx) {
         password: Password = "epp-password"
             => input("text").value(ctx.form.raw("password")).hint("epp-password-hint").required(),
-        end_sessions: Checkbox = "epp-end-sessions"
-            => only_if(ctx.is_staff()).values(is_end_sessions_checked(ctx).then_some("yes")),
     }
-}
-
-/// Staff mostly replace a password that is lost or stolen, so the box is checked until they send the form without it.
-fn is_end_sessions_checked(ctx: &RequestContext) -> bool {
-    !ctx.form.has("password") || ctx.form.has("end_sessions")
 }
 
 fn profile_fields(ctx: &RequestContext, registrar: &Registrar) -> Vec<Field> {
@@ -147,8 +140,8 @@ pub async fn update_billing(mut ctx: RequestContext) -> PageResult {
 
 /// The request that sets the password in the form.
 pub fn password_request(ctx: &RequestContext, handle: &str) -> Result<SetRegistrarPassword, PageError> {
-    let EppPasswordForm { password, end_sessions } = EppPasswordForm::parse(ctx)?;
-    Ok(SetRegistrarPassword { handle: handle.into(), password: Secret::new(password), end_sessions })
+    let EppPasswordForm { password } = EppPasswordForm::parse(ctx)?;
+    Ok(SetRegistrarPassword { handle: handle.into(), password: Secret::new(password) })
 }
 
 pub async fn change_password(ctx: RequestContext) -> PageResult {

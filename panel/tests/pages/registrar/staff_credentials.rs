@@ -66,24 +66,16 @@ async fn a_token_that_outlives_its_makers_access_is_a_task() {
 }
 
 #[tokio::test]
-async fn a_password_from_staff_ends_sessions_unless_they_clear_the_box() {
-    const PATH: &str = "/registrars/alpha/password";
+async fn a_password_ends_the_sessions_only_if_staff_set_it() {
     let harness = Harness::new();
-    let form = harness.get(STAFF, PATH).await;
-    let checkbox = form.text.split('<').find(|tag| tag.contains("name=\"end_sessions\""));
-    assert!(checkbox.is_some_and(|tag| tag.contains("checked")), "{}", form.text);
-
-    let fields = [("password", "Kq7.tR2_xW5+zD8"), ("reason", "stolen"), ("end_sessions", "yes")];
-    for (sent, session_resets) in [(&fields[..2], None), (&fields[..], Some(1))] {
+    let fields = [("password", "Kq7.tR2_xW5+zD8"), ("reason", "stolen")];
+    for (user, path, session_resets) in
+        [("alpha-owner", "/access/password", None), (STAFF, "/registrars/alpha/password", Some(1))]
+    {
         let before = harness.registrar("alpha").1.password;
-        let review = harness.post(STAFF, PATH, sent).await;
-        assert_eq!(
-            review.text.contains("EPP sessions") && review.text.contains("all ended"),
-            session_resets.is_some(),
-            "{}",
-            review.text
-        );
-        confirm(&harness, STAFF, &review).await;
+        let review = harness.post(user, path, &fields).await;
+        assert_eq!(review.text.contains("all ended"), session_resets.is_some(), "{}", review.text);
+        confirm(&harness, user, &review).await;
 
         let (_, alpha) = harness.registrar("alpha");
         assert_ne!(alpha.password, before);

@@ -31,7 +31,7 @@ impl Scenario {
         let fixture = &self.fixture;
         let expire = |user: &str| edit_user(user, |it| it.until = Some(Some(fixture.now())));
         let commands = match revocation {
-            SetEppPassword | EndEppSessions => vec![set_password(revocation == EndEppSessions)],
+            SetEppPassword => vec![set_password()],
             RevokeEppCertificate => vec![replace_certificate(EPP_CERTIFICATE, [6; 32])],
             WithdrawNetwork => {
                 vec![edit_registrar("alpha", |it| it.access.disallow_from = vec![NETWORK.parse().unwrap()])]
@@ -120,12 +120,12 @@ pub fn retire_first_key(fixture: &Fixture) -> Vec<Command> {
     ]
 }
 
-fn set_password(ends_sessions: bool) -> Command {
+fn set_password() -> Command {
     let password = hash_for_alpha("another-secret");
     Command::RegistrarPassword(Box::new(RegistrarPassword {
         handle: "alpha".into(),
         password,
-        ends_sessions,
+        ends_sessions: true,
     }))
 }
 

@@ -11,10 +11,9 @@ use node::Link;
 use registry::auth::credential_table::{AccessKind, Revocation};
 use setup::Scenario;
 
-/// At least one for each place where access is checked, and the two routine changes that must end little.
-const MAIN_REVOCATIONS: [Revocation; 11] = [
+/// At least one for each place where access is checked, and a routine change that must end little.
+const MAIN_REVOCATIONS: [Revocation; 10] = [
     Revocation::SetEppPassword,
-    Revocation::EndEppSessions,
     Revocation::WithdrawNetwork,
     Revocation::Freeze,
     Revocation::ResetPassword,
