@@ -53,7 +53,15 @@ fn create_missing(data_dir: &Path, accounts: &[Account]) -> Result<usize, Box<dy
     let missing = || accounts.iter().filter(|account| !handles.contains(&account.registrar.as_str()));
     for account in missing() {
         let name = format!("Registrar {}", account.registrar);
-        let create = ["registrar", "create", &account.registrar, "--name", &name, "--password-stdin"];
+        let create = [
+            "registrar",
+            "create",
+            &account.registrar,
+            "--name",
+            &name,
+            "--password-stdin",
+            "--allow-from-anywhere",
+        ];
         admin(data_dir, &create, &account.password)?;
     }
     Ok(missing().count())

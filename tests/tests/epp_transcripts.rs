@@ -110,6 +110,7 @@ const NOT_SHOWN: &[(&str, &str)] = &[
     ("own_suspension", "EPP has no command for users"),
     ("only_owner", "EPP has no command for users"),
     ("registrant_approved", "`cctld_examples.rs` shows it, in a TLD with approvals"),
+    ("access_not_set_up", "`registrar_access` in the tests of the crate `epp` shows it"),
     ("access_ended", "a node closes such a session by itself; `auth::revocations` shows the refusal"),
     ("variant_not_deleted", "it needs variants and transfers in redemption; the tests of the rules show it"),
     ("pending_create_replaced", "only staff decide"),

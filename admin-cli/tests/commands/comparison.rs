@@ -40,7 +40,7 @@ async fn an_empty_value_stays_null_beside_its_meaning() {
     node.create_registrars(&["alpha"]).await;
     let printed = run(&node, "registrar update alpha --allow-from 192.0.2.0/24 --dry-run --json").await;
     let change =
-        json!({"field": "allowed from", "before": null, "after": "192.0.2.0/24", "empty": "any address"});
+        json!({"field": "allowed from", "before": null, "after": "192.0.2.0/24", "empty": "not set"});
     let report: Value = serde_json::from_str(&printed).unwrap();
     assert_eq!(report["objects"], json!([{"object": "alpha", "changes": [change]}]));
 }

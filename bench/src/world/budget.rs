@@ -108,7 +108,7 @@ fn measure_loop(sessions: u32, seconds: u32) -> Rows {
 fn run_loop(sessions: u32, seconds: u32) -> Result<(u32, Observation), Box<dyn Error>> {
     let length = Duration::from_secs(seconds.into());
     let mut cluster = start(&[VOTER, VOTER, VOTER, THIN_EDGE])?;
-    cluster.admin(LEADER, "registrar create beta --name Beta --password-stdin");
+    cluster.admin(LEADER, "registrar create beta --name Beta --password-stdin --allow-from-anywhere");
     cluster.session(LEADER).expect(&command("create", "host", HOST, ""), 1000);
     let mut clients = Vec::new();
     for number in 0..sessions {

@@ -11,7 +11,7 @@ use registry::{
     },
     crypto::password_hash,
     domain::{DomainCreate, NameServers, SecDns},
-    registrar::{PostalAddress, RegistrarCreate, RegistrarProfile},
+    registrar::{ANYWHERE, PostalAddress, RegistrarCreate, RegistrarProfile},
     types::authinfo::{AuthInfoStrength, NewAuthInfo},
     verification::RegistrantKind,
 };
@@ -58,7 +58,7 @@ pub fn registrar(
         profile,
         password,
         certificate: None,
-        allow_from: Vec::new(),
+        allow_from: ANYWHERE.to_vec(),
         sessions_max: SESSIONS_MAX,
     })))
 }

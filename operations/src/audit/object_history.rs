@@ -138,7 +138,7 @@ pub struct FieldChangeView {
     pub field: String,
     pub before: Option<String>,
     pub after: Option<String>,
-    /// In a dry run or an approval: what the absent value means, such as `any address`, if it is more than "none".
+    /// In a dry run or an approval: what the absent value means, such as `default`, if it is more than "none".
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub empty: Option<String>,
     /// In a dry run or an approval: the new items of a list that keeps three or more.
@@ -157,7 +157,7 @@ impl From<history::FieldChange> for FieldChangeView {
     }
 }
 
-/// `allowed from 192.0.2.0/24 -> any address`
+/// `allowed from 192.0.2.0/24 -> not set`
 impl std::fmt::Display for FieldChangeView {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let FieldChangeView { field, before, after, empty, added, removed } = self;

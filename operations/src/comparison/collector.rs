@@ -123,10 +123,10 @@ fn history_record(object: &ObjectDiff) -> RecordDiff {
     };
     let mut fields = Vec::from_iter(object.changes.iter().cloned().map(FieldDiff::from));
 
-    // A registrar without these is open to more, so a new one shows them even if they are empty.
+    // These decide who can log in, so a new one shows them even if they are empty.
     if kind == ComparedKind::Registrar {
         for (name, empty) in
-            [("certificates", EmptyMeaning::NotRequired), ("allowed from", EmptyMeaning::AnyAddress)]
+            [("certificates", EmptyMeaning::NotRequired), ("allowed from", EmptyMeaning::NotSet)]
         {
             if let Some(field) = fields.iter_mut().find(|field| field.name == name) {
                 field.empty = empty;
@@ -143,7 +143,7 @@ fn history_record(object: &ObjectDiff) -> RecordDiff {
     })
 }
 
-/// A record that doesn't exist has no values. A deleted registrar isn't allowed from "any address".
+/// A record that doesn't exist has no values. A deleted registrar's certificates aren't "not required".
 fn with_plain_absence(mut record: RecordDiff) -> RecordDiff {
     if record.change_kind != ChangeKind::Changed {
         for field in &mut record.fields {

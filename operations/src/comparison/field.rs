@@ -18,7 +18,7 @@ words! {
     pub enum EmptyMeaning {
         Nothing = "none",
         All = "all",
-        AnyAddress = "any address",
+        NotSet = "not set",
         NotRequired = "not required",
         Default = "default",
         Standard = "standard",
@@ -34,7 +34,7 @@ impl EmptyMeaning {
     /// For a field of a record with a history.
     pub fn of_history(field: &str) -> EmptyMeaning {
         match field {
-            "allowed from" => EmptyMeaning::AnyAddress,
+            "allowed from" => EmptyMeaning::NotSet,
             "write budget" | "language" => EmptyMeaning::Default,
             "price class" => EmptyMeaning::Standard,
             "status tolerance" => EmptyMeaning::Off,

@@ -12,7 +12,7 @@ use registry::{
     domain::{DomainAddRem, DomainCreate, DomainUpdate, NameServers, Period, PeriodUnit, SecDns},
     host::{HostAddRem, HostUpdate},
     launch::Decision,
-    registrar::{Edit, RegistrarCreate, RegistrarUpdate},
+    registrar::{ANYWHERE, AccessChange, Edit, RegistrarCreate, RegistrarUpdate},
     types::dnssec::hex,
 };
 use std::fmt::Display;
@@ -43,6 +43,8 @@ pub(super) fn records(view: &View, command: &Command) -> Result<Vec<RecordDiff>,
             let mut all = Vec::from_iter(it.accounts.iter().map(account));
             if let OnboardedRegistrar::New(create) = &it.registrar {
                 all.insert(0, new_registrar(create));
+            } else if it.access != AccessChange::default() {
+                all.insert(0, record(Kind::Registrar, command.object(), access_change(&it.access)));
             }
             all
         }
@@ -235,7 +237,7 @@ fn new_registrar(create: &RegistrarCreate) -> RecordDiff {
     let fields = vec![
         Field::text("name", &create.profile.name),
         Field::optional("IANA id", create.profile.iana_id),
-        Field::list("allowed from", &create.allow_from).if_empty(EmptyMeaning::AnyAddress),
+        Field::list("allowed from", &create.allow_from).if_empty(EmptyMeaning::NotSet),
     ];
     created(ComparedKind::Registrar, &create.handle, fields)
 }
@@ -265,15 +267,18 @@ fn registrar_update(update: &RegistrarUpdate) -> Vec<Field> {
     if let Some(budget) = &update.write_budget {
         fields.push(Field::optional("write budget", budget.as_ref()).if_empty(EmptyMeaning::Default));
     }
+    fields.extend(access_change(&update.access));
+    fields
+}
 
-    let access = &update.access;
+fn access_change(access: &AccessChange) -> Vec<Field> {
     let mut added = texts(&access.allow_from);
     added.extend(access.add_certificate.iter().map(|it| hex(&it.fingerprint)));
     let mut removed = texts(&access.disallow_from);
     removed.extend(access.withdraw_certificate.map(|it| hex(&it)));
-    fields.extend(list_edits(&added, &removed));
+    let mut fields = list_edits(&added, &removed);
     if access.allow_from_anywhere {
-        fields.push(Field::new("allowed from", None).if_empty(EmptyMeaning::AnyAddress));
+        fields.push(Field::list("allowed from", ANYWHERE));
     }
     if access.no_certificate {
         fields.push(Field::new("certificates", None).if_empty(EmptyMeaning::NotRequired));

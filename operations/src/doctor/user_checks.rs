@@ -196,8 +196,7 @@ fn credentials(view: &View, registrar: &Registrar) -> Result<Option<DoctorFindin
 fn password_only(view: &View, registrar: &Registrar) -> Result<Option<DoctorFinding>, ApiError> {
     let handle = &registrar.handle;
     // A sandbox has nothing to steal, and `credentials` reports a registrar without a password.
-    if !registrar.certificates.is_empty()
-        || !registrar.allow_from.is_empty()
+    if !registrar.is_open_to_password(view)?
         || registry::repository::is_sandbox(view)?
         || !has_password(view, handle)?
     {

@@ -28,14 +28,16 @@ use crate::{
     },
 };
 use clap::Args;
+use ipnet::IpNet;
 use registry::{
-    Command, CommandField, Refusal, Reply,
+    Command, CommandField, Refusal, RegistrarId, Reply,
     auth::Permission,
     auth::api_token,
     registrar::{self, AccessChange, Edit, PostalAddress, Registrar, RegistrarProfile, SESSIONS_DEFAULT},
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use storage::View;
 
 /// Creates a registrar.
 #[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -91,10 +93,14 @@ pub struct CreateRegistrar {
     #[serde(default)]
     #[arg(skip)]
     pub certificate: Option<String>,
-    /// Networks or addresses that it may connect from [default: anywhere]
+    /// Networks or addresses that it may connect from. Without any, it needs a certificate, except on loopback
     #[serde(default)]
     #[arg(long, value_name = "NETWORK", num_args = 1..)]
     pub allow_from: Vec<String>,
+    /// Allow connections from anywhere, even with the password alone
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[arg(long, conflicts_with = "allow_from")]
+    pub allow_from_anywhere: bool,
     /// EPP sessions that it may have open on one node [default: 100]
     #[serde(default)]
     #[arg(long = "max-sessions", value_name = "NUMBER")]
@@ -107,7 +113,7 @@ pub struct CreateRegistrar {
 impl Mutation for CreateRegistrar {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
         let certificate = self.certificate.as_deref().map(parse_certificate).transpose()?;
-        let allow_from = parse_networks(&self.allow_from)?;
+        let allow_from = first_networks(context, &self.allow_from, self.allow_from_anywhere).await?;
         let password = context.services().hasher.seal_for_registrar(&self.handle, self.password).await?;
 
         let country = self.address.as_ref().map(|address| address.country.clone()).unwrap_or_default();
@@ -133,6 +139,18 @@ impl Mutation for CreateRegistrar {
         };
         Ok(Prepared::new(Command::RegistrarCreate(Box::new(create))))
     }
+}
+
+/// The networks of a new registrar.
+async fn first_networks(
+    context: &Context,
+    listed: &[String],
+    is_anywhere: bool,
+) -> Result<Vec<IpNet>, ApiError> {
+    if is_anywhere && listed.is_empty() {
+        return Ok(registrar::anywhere(&context.view().await?)?);
+    }
+    parse_networks(listed)
 }
 
 /// Changes a registrar. Absent fields stay as they are. An empty text, or IANA id 0, clears a field.
@@ -185,16 +203,16 @@ pub struct UpdateRegistrar {
     /// Revoke a certificate: its sessions end on every node
     #[arg(long = "revoke-certificate", value_name = "FINGERPRINT")]
     pub withdraw_certificate: Option<String>,
-    /// Remove all certificates, and accept the password without one
+    /// Remove all certificates, and accept the password without one from its allowed networks
     #[arg(long, conflicts_with = "withdraw_certificate")]
     pub no_certificate: bool,
-    /// Allow more networks or addresses
+    /// Allow more networks or addresses. The first one ends access from anywhere
     #[arg(long, value_name = "NETWORK", num_args = 1..)]
     pub allow_from: Vec<String>,
     /// Remove networks or addresses: sessions from there end on every node
     #[arg(long, value_name = "NETWORK", num_args = 1..)]
     pub disallow_from: Vec<String>,
-    /// Clear the list of networks, and allow connections from anywhere
+    /// Replace its networks with 0.0.0.0/0 and ::/0, and so allow connections from anywhere
     #[arg(long, conflicts_with_all = ["allow_from", "disallow_from"])]
     pub allow_from_anywhere: bool,
     /// EPP sessions that it may have open on one node
@@ -282,9 +300,7 @@ impl Query for ListRegistrars {
         let view = context.view().await?;
         let mut all = registrar::all(&view)?;
         all.sort_by_cached_key(|(_, registrar)| registrar::fold_handle(&registrar.handle));
-        all.into_iter()
-            .map(|(id, registrar)| Ok(to_view(registrar, api_token::is_refused(&view, id)?)))
-            .collect()
+        all.into_iter().map(|(id, registrar)| to_view(&view, id, registrar)).collect()
     }
 }
 
@@ -302,7 +318,7 @@ impl Query for ShowRegistrar {
         let found = registrar::by_handle(&view, &self.handle)?;
         let (id, registrar) =
             found.ok_or(Refusal::NotFound { about: CommandField::Object, object: self.handle })?;
-        let mut shown = to_view(registrar, api_token::is_refused(&view, id)?);
+        let mut shown = to_view(&view, id, registrar)?;
         if let Some(suspension) = &mut shown.suspended {
             let handle = shown.handle.clone();
             let found = scan(view, move |view| Ok(DomainsAtRisk::find(view, &handle)?)).await?;
@@ -471,8 +487,11 @@ pub struct RegistrarView {
     pub certificate: Option<String>,
     /// It must use one of these at login; empty: none is required.
     pub certificates: Vec<CertificateView>,
-    /// Networks that it may connect from; empty: anywhere.
+    /// Networks that it may connect from; empty: any, unless `loopback_only` is set.
     pub allow_from: Vec<String>,
+    /// Whether it can log in to EPP only from loopback, because it has neither a certificate nor a network.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub loopback_only: bool,
     pub created: DateTime,
     pub updated: Option<DateTime>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -510,9 +529,10 @@ fn edit(text: Option<String>) -> Edit<String> {
     text.map(|text| Some(text).filter(|text| !text.is_empty()))
 }
 
-fn to_view(registrar: Registrar, api_refused: bool) -> RegistrarView {
+fn to_view(view: &View, id: RegistrarId, registrar: Registrar) -> Result<RegistrarView, ApiError> {
+    let loopback_only = registrar.is_loopback_only(view)?;
     let profile = registrar.profile;
-    RegistrarView {
+    Ok(RegistrarView {
         handle: registrar.handle,
         name: profile.name,
         iana_id: profile.iana_id,
@@ -542,8 +562,9 @@ fn to_view(registrar: Registrar, api_refused: bool) -> RegistrarView {
         attests: registrar.attests,
         status_tolerance: registrar.status_tolerance,
         write_budget: registrar.write_budget.map(WriteBudgetView::from),
-        api_refused,
-    }
+        api_refused: api_token::is_refused(view, id)?,
+        loopback_only,
+    })
 }
 
 fn parse_address(s: RegistrarAddress) -> PostalAddress {

@@ -1,6 +1,10 @@
 //! Onboards a new or an imported registrar.
 
-use crate::{ApiError, Context, InviteUser, Mutation, Prepared, Secret, SetAccount};
+use super::first_networks;
+use crate::{
+    ApiError, Context, InviteUser, Mutation, Prepared, Secret, SetAccount,
+    values::{certificate::parse_certificate, network::parse_networks},
+};
 use clap::Args;
 use registry::{
     Command, CommandKind, ObjectKind, RegistrarId,
@@ -10,7 +14,7 @@ use registry::{
         sign_in::{OnboardedRegistrar, RegistrarOnboard},
     },
     billing::{self, AccountSet},
-    registrar::{self, RegistrarCreate, RegistrarPassword, RegistrarProfile, SESSIONS_DEFAULT},
+    registrar::{self, AccessChange, RegistrarCreate, RegistrarPassword, RegistrarProfile, SESSIONS_DEFAULT},
     tld,
 };
 use schemars::JsonSchema;
@@ -39,6 +43,18 @@ pub struct OnboardRegistrar {
     /// How far below zero purchases may take the balance [default: 0, so it pays in advance]
     #[arg(long, value_name = "AMOUNT")]
     pub limit: Option<String>,
+    /// The client certificate that it must use at login: in PEM, or its SHA-256 fingerprint.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[arg(skip)]
+    pub certificate: Option<String>,
+    /// Networks or addresses that it may connect from. Without any, it needs a certificate, except on loopback
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[arg(long, value_name = "NETWORK", num_args = 1..)]
+    pub allow_from: Vec<String>,
+    /// Allow connections from anywhere, even with the password alone
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[arg(long, conflicts_with = "allow_from")]
+    pub allow_from_anywhere: bool,
     /// Its EPP password: 8 to 128 characters. Clients without loginSec-1.0 can only send 16.
     #[arg(skip)]
     pub password: Secret,
@@ -124,20 +140,26 @@ impl Mutation for OnboardRegistrar {
 
         let handle = self.handle;
         let password = context.services().hasher.seal_for_registrar(&handle, self.password).await?;
+        let certificate = self.certificate.as_deref().map(parse_certificate).transpose()?;
+        let mut access = AccessChange::default();
         let registrar = match self.name.filter(|_| imported.is_none()) {
             None => {
+                access.add_certificate = certificate;
+                access.allow_from = parse_networks(&self.allow_from)?;
+                access.allow_from_anywhere = self.allow_from_anywhere;
                 OnboardedRegistrar::Imported(RegistrarPassword { handle, password, ends_sessions: false })
             }
             Some(name) => OnboardedRegistrar::New(Box::new(RegistrarCreate {
                 handle,
                 profile: RegistrarProfile { name, ..RegistrarProfile::default() },
                 password,
-                certificate: None,
-                allow_from: Vec::new(),
+                certificate,
+                allow_from: first_networks(context, &self.allow_from, self.allow_from_anywhere).await?,
                 sessions_max: SESSIONS_DEFAULT,
             })),
         };
-        let onboard = Command::RegistrarOnboard(Box::new(RegistrarOnboard { registrar, accounts, user }));
+        let onboard =
+            Command::RegistrarOnboard(Box::new(RegistrarOnboard { registrar, accounts, user, access }));
         Ok(Prepared::new(onboard))
     }
 }

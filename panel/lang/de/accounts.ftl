@@ -114,6 +114,7 @@ accounts-no-users = Dieser Registrar hat noch keine Benutzer.
 accounts-first-user = Erster Benutzer
 accounts-first-user-hint = Optional. Wird Inhaber und kann Kollegen einladen. Kleinbuchstaben, Ziffern und Bindestriche.
 accounts-epp-password-hint = Optional. Bleibt es leer, legt der Registrar es selbst im Control Panel fest.
+accounts-networks-hint = Optional. Die Adressen oder Netze seiner EPP-Clients. Der Registrar kann sie oder ein Client-Zertifikat auch selbst hinzufügen.
 accounts-phone-hint = Mit Ländervorwahl, etwa +31 20 123 4567.
 did-user-invite = Benutzer eingeladen
 done-user-invite = { $name } ist eingeladen.

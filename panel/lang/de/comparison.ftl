@@ -59,7 +59,7 @@ record-kind-trademark-clearinghouse = Trademark Clearinghouse
 record-kind-lordn-line = LORDN-Zeile
 
 value-all = alle
-value-any-address = jede Adresse
+value-not-set = nicht festgelegt
 value-not-required = nicht erforderlich
 value-default = Standard
 value-standard = Standard

@@ -41,6 +41,8 @@ inbox-duty-many = { $count } Hinterlegungen und Berichte prüfen
 inbox-duty-button = Anzeigen
 inbox-certificate = Client-Zertifikat ersetzen
 inbox-certificate-button = Ersetzen
+inbox-epp-access = EPP-Zugang einrichten
+inbox-epp-access-button = Einrichten
 inbox-messages = { $name } lesen
 inbox-unread = { $n ->
         [one] { $n } Nachricht

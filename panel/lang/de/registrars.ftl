@@ -79,10 +79,12 @@ no-certificates = Kein Client-Zertifikat erforderlich.
 expires = Läuft ab
 not-known = unbekannt
 allowed-from = Erlaubte IP-Adressen
-allowed-from-hint = Eine Adresse oder ein Netz pro Zeile. Leer lassen, um alle zu erlauben.
+allowed-from-hint = Eine Adresse oder ein Netz pro Zeile. Um jede Adresse zu erlauben, geben Sie 0.0.0.0/0 und ::/0 ein.
 from-anywhere = jede Adresse
+epp-access-missing = Ein Passwort allein genügt nicht für die EPP-Anmeldung. Fügen Sie eine erlaubte IP-Adresse oder ein Client-Zertifikat hinzu.
 networks-save = Weiter
 network-unreadable = Geben Sie gültige IP-Adressen oder Netze ein, etwa 192.0.2.18 oder 2001:db8::/32.
+networks-last = Behalten Sie mindestens eine Adresse oder ein Netz.
 access-title = EPP-Zugang ändern
 
 ## Registrars

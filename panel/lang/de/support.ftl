@@ -44,6 +44,7 @@ advice-login-wrong-certificate = Vergleichen Sie den Fingerabdruck unten mit den
 advice-login-unknown-client = Prüfen Sie die clID in der Konfiguration des Clients. Die richtige steht auf der Seite „EPP-Zugang“.
 advice-login-throttled = Stoppen Sie die Wiederholungen des Clients, beheben Sie die Ursache der früheren Fehler und warten Sie eine Minute.
 advice-address-not-allowed = Fügen Sie die Adresse auf der Seite „EPP-Zugang“ zu den erlaubten Adressen hinzu.
+advice-access-not-set-up = Fügen Sie die Adresse oder ein Client-Zertifikat auf der Seite „EPP-Zugang“ hinzu.
 advice-certificate-not-accepted = Hinterlegen Sie auf der Seite „EPP-Zugang“ ein gültiges Client-Zertifikat.
 advice-too-many-sessions = Schließen Sie nicht benötigte Sitzungen oder bitten Sie die Registry um ein höheres Limit.
 search-people-indexing = Die Kontakte werden gerade indexiert. Treffer nach Name oder E-Mail fehlen deshalb vorübergehend.

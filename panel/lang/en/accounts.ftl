@@ -116,6 +116,7 @@ accounts-no-users = This registrar has no users yet.
 accounts-first-user = First user
 accounts-first-user-hint = Optional. Becomes the owner, and can invite colleagues. Lowercase letters, digits and hyphens.
 accounts-epp-password-hint = Optional. Leave it empty, and the registrar sets its own in the control panel.
+accounts-networks-hint = Optional. The addresses or networks of its EPP clients. The registrar can also add them, or a client certificate.
 accounts-phone-hint = With the country code, such as +31 20 123 4567.
 did-user-invite = User invited
 done-user-invite = { $name } is invited.

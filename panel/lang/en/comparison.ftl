@@ -59,7 +59,7 @@ record-kind-trademark-clearinghouse = Trademark Clearinghouse
 record-kind-lordn-line = LORDN line
 
 value-all = all
-value-any-address = any address
+value-not-set = not set
 value-not-required = not required
 value-default = default
 value-standard = standard

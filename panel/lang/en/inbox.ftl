@@ -41,6 +41,8 @@ inbox-duty-many = Check { $count } deposits and reports
 inbox-duty-button = View delivery
 inbox-certificate = Replace your client certificate
 inbox-certificate-button = Replace
+inbox-epp-access = Set up your EPP access
+inbox-epp-access-button = Set up
 inbox-messages = Read { $name }
 inbox-unread = { $n ->
         [one] { $n } message

@@ -79,10 +79,12 @@ no-certificates = No client certificate required.
 expires = Expires
 not-known = unknown
 allowed-from = Allowed IP addresses
-allowed-from-hint = One address or network per line. Leave empty to allow any address.
+allowed-from-hint = One address or network per line. To allow any address, enter 0.0.0.0/0 and ::/0.
 from-anywhere = any address
+epp-access-missing = A password alone can’t log in to EPP. Add an allowed IP address or a client certificate.
 networks-save = Continue
 network-unreadable = Enter valid IP addresses or networks, such as 192.0.2.18 or 2001:db8::/32.
+networks-last = Keep at least one address or network.
 access-title = Update EPP access
 
 ## Registrars

@@ -44,6 +44,7 @@ advice-login-wrong-certificate = Compare the fingerprint below with those on the
 advice-login-unknown-client = Check the clID in the client’s configuration. The EPP access page shows the correct one.
 advice-login-throttled = Stop the client from retrying, fix the cause of the earlier failures, and wait a minute.
 advice-address-not-allowed = Add the address to the allowed addresses on the EPP access page.
+advice-access-not-set-up = Add the address or a client certificate on the EPP access page.
 advice-certificate-not-accepted = Add a current client certificate on the EPP access page.
 advice-too-many-sessions = Close sessions that you don’t need, or ask the registry for a higher limit.
 search-people-indexing = Contacts are still being indexed, so matches by name or email are missing for a moment.

@@ -114,6 +114,7 @@ accounts-no-users = Ce bureau d’enregistrement n’a pas encore d’utilisateu
 accounts-first-user = Premier utilisateur
 accounts-first-user-hint = Facultatif. Devient propriétaire et peut inviter des collègues. Minuscules, chiffres et tirets.
 accounts-epp-password-hint = Facultatif. Si vous le laissez vide, le bureau d’enregistrement le définit dans le panneau de contrôle.
+accounts-networks-hint = Facultatif. Les adresses ou réseaux de ses clients EPP. Il peut aussi les ajouter lui-même, ou ajouter un certificat client.
 accounts-phone-hint = Avec l’indicatif du pays, par exemple +31 20 123 4567.
 did-user-invite = Utilisateur invité
 done-user-invite = L’invitation de { $name } est créée.

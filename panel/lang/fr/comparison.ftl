@@ -59,7 +59,7 @@ record-kind-trademark-clearinghouse = Trademark Clearinghouse
 record-kind-lordn-line = Ligne LORDN
 
 value-all = tous
-value-any-address = toute adresse
+value-not-set = non défini
 value-not-required = non requis
 value-default = par défaut
 value-standard = standard

@@ -41,6 +41,8 @@ inbox-duty-many = Vérifier { $count } dépôts et rapports
 inbox-duty-button = Voir l’envoi
 inbox-certificate = Remplacer votre certificat client
 inbox-certificate-button = Remplacer
+inbox-epp-access = Configurer votre accès EPP
+inbox-epp-access-button = Configurer
 inbox-messages = Lire { $name }
 inbox-unread = { $n ->
         [one] { $n } message

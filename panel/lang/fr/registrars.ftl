@@ -79,10 +79,12 @@ no-certificates = Aucun certificat client requis.
 expires = Expiration
 not-known = inconnu
 allowed-from = Adresses IP autorisées
-allowed-from-hint = Une adresse ou un réseau par ligne. Laissez vide pour tout autoriser.
+allowed-from-hint = Une adresse ou un réseau par ligne. Pour autoriser toute adresse, saisissez 0.0.0.0/0 et ::/0.
 from-anywhere = toute adresse
+epp-access-missing = Un mot de passe seul ne permet pas de se connecter en EPP. Ajoutez une adresse IP autorisée ou un certificat client.
 networks-save = Continuer
 network-unreadable = Saisissez des adresses IP ou des réseaux valides, comme 192.0.2.18 ou 2001:db8::/32.
+networks-last = Conservez au moins une adresse ou un réseau.
 access-title = Modifier l’accès EPP
 
 ## Registrars

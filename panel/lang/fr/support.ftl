@@ -44,6 +44,7 @@ advice-login-wrong-certificate = Comparez l’empreinte ci-dessous avec celles d
 advice-login-unknown-client = Vérifiez le clID dans la configuration du client. La page Accès EPP indique le bon.
 advice-login-throttled = Arrêtez les tentatives du client, corrigez la cause des échecs précédents et attendez une minute.
 advice-address-not-allowed = Ajoutez l’adresse aux adresses autorisées sur la page Accès EPP.
+advice-access-not-set-up = Ajoutez l’adresse ou un certificat client sur la page Accès EPP.
 advice-certificate-not-accepted = Ajoutez un certificat client valide sur la page Accès EPP.
 advice-too-many-sessions = Fermez les sessions inutiles ou demandez au registre une limite plus élevée.
 search-people-indexing = L’indexation des contacts est en cours. Les résultats par nom ou par e-mail manquent pour l’instant.

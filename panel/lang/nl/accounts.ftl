@@ -114,6 +114,7 @@ accounts-no-users = Deze registrar heeft nog geen gebruikers.
 accounts-first-user = Eerste gebruiker
 accounts-first-user-hint = Optioneel. Wordt eigenaar en kan collega’s uitnodigen. Kleine letters, cijfers en koppeltekens.
 accounts-epp-password-hint = Optioneel. Laat u dit leeg, dan stelt de registrar het zelf in via het controlepaneel.
+accounts-networks-hint = Optioneel. De adressen of netwerken van zijn EPP-clients. De registrar kan deze of een clientcertificaat ook zelf toevoegen.
 accounts-phone-hint = Met landcode, zoals +31 20 123 4567.
 did-user-invite = Gebruiker uitgenodigd
 done-user-invite = { $name } is uitgenodigd.

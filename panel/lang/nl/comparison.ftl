@@ -59,7 +59,7 @@ record-kind-trademark-clearinghouse = Trademark Clearinghouse
 record-kind-lordn-line = LORDN-regel
 
 value-all = alle
-value-any-address = elk adres
+value-not-set = niet ingesteld
 value-not-required = niet vereist
 value-default = standaard
 value-standard = standaard

@@ -41,6 +41,8 @@ inbox-duty-many = { $count } depots en rapporten controleren
 inbox-duty-button = Bekijken
 inbox-certificate = Uw clientcertificaat vervangen
 inbox-certificate-button = Vervangen
+inbox-epp-access = Uw EPP-toegang instellen
+inbox-epp-access-button = Instellen
 inbox-messages = { $name } lezen
 inbox-unread = { $n ->
         [one] { $n } bericht

@@ -79,10 +79,12 @@ no-certificates = Geen clientcertificaat vereist.
 expires = Verloopt
 not-known = onbekend
 allowed-from = Toegestane IP-adressen
-allowed-from-hint = Eén adres of netwerk per regel. Laat leeg om elk adres toe te staan.
+allowed-from-hint = Eén adres of netwerk per regel. Vul 0.0.0.0/0 en ::/0 in om elk adres toe te staan.
 from-anywhere = elk adres
+epp-access-missing = Met alleen een wachtwoord kunt u niet inloggen op EPP. Voeg een toegestaan IP-adres of een clientcertificaat toe.
 networks-save = Doorgaan
 network-unreadable = Voer geldige IP-adressen of netwerken in, zoals 192.0.2.18 of 2001:db8::/32.
+networks-last = Behoud minstens één adres of netwerk.
 access-title = EPP-toegang wijzigen
 
 ## Registrars

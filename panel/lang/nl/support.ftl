@@ -44,6 +44,7 @@ advice-login-wrong-certificate = Vergelijk de vingerafdruk hieronder met die op 
 advice-login-unknown-client = Controleer de clID in de configuratie van de client. De juiste staat op de pagina EPP-toegang.
 advice-login-throttled = Stop de herhaalde pogingen van de client, verhelp de oorzaak van de eerdere fouten en wacht een minuut.
 advice-address-not-allowed = Voeg het adres op de pagina EPP-toegang toe aan de toegestane adressen.
+advice-access-not-set-up = Voeg het adres of een clientcertificaat toe op de pagina EPP-toegang.
 advice-certificate-not-accepted = Voeg op de pagina EPP-toegang een geldig clientcertificaat toe.
 advice-too-many-sessions = Sluit sessies die u niet nodig hebt of vraag de registry om een hogere limiet.
 search-people-indexing = De contacten worden nog geïndexeerd. Resultaten op naam of e-mail ontbreken daarom even.

@@ -30,7 +30,7 @@ use registry::{
     domain::{Domain, DomainCreate, NameServers, SecDns},
     engine::feature_level::{self, LevelRaise},
     host::HostCreate,
-    registrar::{PostalAddress, Registrar, RegistrarCreate, RegistrarProfile, SESSIONS_DEFAULT},
+    registrar::{PostalAddress, Registrar, RegistrarCreate, RegistrarProfile, SESSIONS_DEFAULT, anywhere},
     repository::{self, RepositoryCreate},
     tld::{self, Amounts, DataModel, PendingState, Policy, PolicySet, Tld, TldCreate, VerificationLevel},
     types::{
@@ -477,7 +477,7 @@ impl Harness {
             profile,
             password: sealed,
             certificate: None,
-            allow_from: Vec::new(),
+            allow_from: anywhere(&self.view()).unwrap(),
             sessions_max: SESSIONS_DEFAULT,
         };
         self.run_ok(&operator, Command::RegistrarCreate(Box::new(create)));

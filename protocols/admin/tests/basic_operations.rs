@@ -46,6 +46,7 @@ fn alpha(password: &str) -> operations::CreateRegistrar {
         email: None,
         certificate: Some("AB:".repeat(31) + "AB"),
         allow_from: vec!["192.0.2.7".into()],
+        allow_from_anywhere: false,
         sessions_max: None,
         password: Secret::new(password.into()),
     }
@@ -224,7 +225,7 @@ async fn updates_a_registrar_field_by_field() {
     client.call(&emptied).await.unwrap();
     let after = shown_after(&node).await;
     assert_eq!((after.iana_id, after.phone), (None, None));
-    assert!(after.certificates.is_empty() && after.allow_from.is_empty());
+    assert!(after.certificates.is_empty() && after.allow_from == ["0.0.0.0/0", "::/0"]);
     let refused = |update: operations::UpdateRegistrar| async move { api_error(client.call(&update).await) };
     let bad = operations::UpdateRegistrar { sessions_max: Some(0), ..update.clone() };
     assert!(refused(bad).await.message.contains("sessions_max"));

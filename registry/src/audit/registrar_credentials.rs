@@ -8,7 +8,7 @@ use crate::{
         RecordChange, RecordWithHistory,
         change_chain::{ObjectVersion, versions},
     },
-    registrar::{CredentialKind, Registrar},
+    registrar::{ANYWHERE, CredentialKind, Registrar},
     webhook,
 };
 use data_encoding::HEXUPPER;
@@ -64,7 +64,8 @@ pub fn credentials(
         });
         add(CredentialKind::Certificate, HEXUPPER.encode(&certificate.fingerprint), certificate.until, made)?;
     }
-    for network in &registrar.allow_from {
+    // Access from anywhere is nobody's network, and revoking it would lock the registrar out.
+    for network in registrar.allow_from.iter().filter(|network| !ANYWHERE.contains(network)) {
         let made = last_change(&history, &registrar.handle, |_, was| {
             was.allow_from.as_ref().is_some_and(|old| !old.contains(network))
         });

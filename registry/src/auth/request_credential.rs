@@ -39,10 +39,10 @@ impl RequestCredential {
     ) -> Result<Option<Refusal>, StorageError> {
         let owner = match self {
             RequestCredential::EppSession(login) => {
-                return registrar_refusal(db, by, |registrar| registrar.validate_session(login, at));
+                return registrar_refusal(db, by, |registrar| registrar.session_refusal(db, login, at));
             }
             RequestCredential::ApiToken { address } => {
-                return registrar_refusal(db, by, |registrar| registrar.validate_address(*address));
+                return registrar_refusal(db, by, |registrar| Ok(registrar.validate_address(*address).err()));
             }
             RequestCredential::PanelSession { begun } => return session_refusal(db, by, *begun, at),
             RequestCredential::UserCertificate { fingerprint } => user_by_certificate(db, fingerprint, at)?,
@@ -57,11 +57,11 @@ impl RequestCredential {
 fn registrar_refusal(
     db: &impl Read,
     by: &Actor,
-    validate: impl FnOnce(&Registrar) -> Result<(), Refusal>,
+    refusal: impl FnOnce(&Registrar) -> Result<Option<Refusal>, StorageError>,
 ) -> Result<Option<Refusal>, StorageError> {
     let Some(id) = by.registrar() else { return Ok(Some(Refusal::AccessEnded)) };
     Ok(match db.get_shared(&REGISTRAR, id)? {
-        Some(registrar) => validate(&registrar).err(),
+        Some(registrar) => refusal(&registrar)?,
         None => Some(Refusal::AccessEnded),
     })
 }

@@ -295,6 +295,9 @@ features! {
     DecisionsKeepTheirTarget = 10,
         "A disclosure, a review of claims, an approval and a request for a registry lock hold only for the objects and \
          the data that their authors saw.";
+    PasswordOnlyOnLoopback = 10,
+        "A registrar with neither a certificate nor a network logs in to EPP only from loopback. Access from anywhere is \
+         stored as two networks, which the raise and a sandbox set.";
     RedemptionOutlastsSuspension = 10, "A redemption period does not end while the domain's registrar is suspended or frozen.";
     EndedMonthsKeepTheirTax = 10,
         "What pays a month that had ended on the day of the payment is no advance, and no invoice deducts an advance of a \

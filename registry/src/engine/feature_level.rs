@@ -151,6 +151,9 @@ impl Rule for LevelRaise {
         if begins(Feature::BouncePermission) {
             crate::auth::add_bounces_role(ctx)?;
         }
+        if begins(Feature::PasswordOnlyOnLoopback) {
+            crate::registrar::keep_earlier_access(ctx)?;
+        }
         if Feature::SafeDefaults.is_on_at(self.to) {
             crate::cluster::upgrade::finish(ctx, self.to)?;
         }

@@ -651,6 +651,10 @@ refusals! {
         "this legal basis allows no secrecy, so the registrant would be told; ask without secrecy only if that is acceptable";
     ContactChanged { handle: String } =>
         "contact_changed", 2304, None, "the data of {handle} has changed since you read it; read it again, and repeat your review";
+    AccessNotSetUp { address: String } =>
+        "access_not_set_up", 2501, None,
+        "a password alone can't log in from {address}; add a client certificate or an allowed network \
+         under EPP access in the control panel, or ask the registry's operator";
 }
 
 /// Why a rule stops early: a refusal, an outdated state (the accepting node then rebuilds the command), or a storage

@@ -69,6 +69,7 @@ impl ImportedRegistrar {
             session_resets: None,
             row: ctx.row,
         };
+        new.open_in_sandbox(ctx)?;
 
         let id = RegistrarId(ctx.next_id());
         Ok(write(ctx, id, None, &mut new)?)

@@ -3,8 +3,12 @@
 //!
 //! The password is in `crate::crypto::password_hash`. `epp` ends the sessions.
 
-use super::{Registrar, create::invalid};
-use crate::{Feature, engine::refusal::Refusal, types::time::Timestamp};
+use super::{ANYWHERE, Registrar, anywhere, create::invalid};
+use crate::{
+    Feature,
+    engine::refusal::{Refusal, RuleError},
+    types::time::Timestamp,
+};
 use ipnet::IpNet;
 use serde::{Deserialize, Serialize};
 use std::net::IpAddr;
@@ -31,11 +35,11 @@ pub struct AcceptedCertificate {
 pub struct AccessChange {
     pub add_certificate: Option<AcceptedCertificate>,
     pub withdraw_certificate: Option<[u8; 32]>,
-    /// Removes all certificates: the password alone is enough.
+    /// Removes all certificates: none is required.
     pub no_certificate: bool,
     pub allow_from: Vec<IpNet>,
     pub disallow_from: Vec<IpNet>,
-    /// Removes all networks: the registrar may connect from anywhere.
+    /// Replaces all networks with those that admit every address.
     pub allow_from_anywhere: bool,
 }
 
@@ -64,22 +68,38 @@ impl Registrar {
         Ok(())
     }
 
-    /// Checks whether an open session may continue.
-    ///
-    /// # Errors
-    /// [`Refusal::Suspended`], [`Refusal::AccessEnded`], [`Refusal::AddressNotAllowed`],
-    /// [`Refusal::CertificateNotAccepted`].
-    pub fn validate_session(&self, login: &EppLogin, at: Timestamp) -> Result<(), Refusal> {
+    /// Why an open EPP session may not continue. `None` if it may.
+    pub fn session_refusal(
+        &self,
+        db: &impl Read,
+        login: &EppLogin,
+        at: Timestamp,
+    ) -> Result<Option<Refusal>, StorageError> {
         if self.suspended.is_some() {
-            return Err(Refusal::Suspended);
+            return Ok(Some(Refusal::Suspended));
         }
         if login.session_resets != self.session_resets {
-            return Err(Refusal::AccessEnded);
+            return Ok(Some(Refusal::AccessEnded));
         }
-        self.validate_address(login.client.address)?;
-        self.validate_certificate(login.client.certificate, at)
+        let of_address = self.epp_address_refusal(db, login.client.address)?;
+        Ok(of_address.or_else(|| self.validate_certificate(login.client.certificate, at).err()))
     }
 
+    /// Why it may not use EPP from an address. `None` if it may.
+    pub fn epp_address_refusal(
+        &self,
+        db: &impl Read,
+        address: IpAddr,
+    ) -> Result<Option<Refusal>, StorageError> {
+        let address = address.to_canonical();
+        if !address.is_loopback() && self.is_loopback_only(db)? {
+            return Ok(Some(Refusal::AccessNotSetUp { address: address.to_string() }));
+        }
+        Ok(self.validate_address(address).err())
+    }
+
+    /// Checks an address against its networks, which apply to EPP and to API tokens.
+    ///
     /// # Errors
     /// [`Refusal::AddressNotAllowed`].
     pub fn validate_address(&self, address: IpAddr) -> Result<(), Refusal> {
@@ -176,9 +196,28 @@ impl AccessChange {
     ///
     /// # Errors
     /// An item does not exist, there are too many, or it is the last one.
-    pub(super) fn apply(&self, new: &mut Registrar, at: Timestamp) -> Result<(), Refusal> {
+    pub(super) fn apply(&self, db: &impl Read, new: &mut Registrar, at: Timestamp) -> Result<(), RuleError> {
+        let had_certificate = !new.certificates.is_empty();
         self.change_certificates(&mut new.certificates, at)?;
-        self.change_networks(&mut new.allow_from)
+
+        // The choice of anywhere gives way to any network. It also ends with the last certificate, which may have been
+        // the reason for it.
+        let loses_certificates = had_certificate && new.certificates.is_empty();
+        let is_revoked = ANYWHERE.iter().all(|network| self.disallow_from.contains(network));
+        let is_replaced = self.disallow_from.is_empty() && !self.allow_from.is_empty();
+        let ends_anywhere = new.allow_from == ANYWHERE
+            && (loses_certificates || is_revoked || is_replaced)
+            && Feature::PasswordOnlyOnLoopback.is_on(db)?;
+        if ends_anywhere {
+            new.allow_from = networks(&self.allow_from)?;
+        } else {
+            self.change_networks(&mut new.allow_from)?;
+        }
+
+        if self.allow_from_anywhere && new.allow_from.is_empty() {
+            new.allow_from = anywhere(db)?;
+        }
+        Ok(())
     }
 
     fn change_certificates(&self, all: &mut Vec<AcceptedCertificate>, at: Timestamp) -> Result<(), Refusal> {

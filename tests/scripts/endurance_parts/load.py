@@ -53,7 +53,7 @@ class Load:
         with contextlib.closing(cluster.http("panel", 1)) as connection:
             self.api(connection, "gamma", "POST", "/webhooks", {"url": f"{cluster.web}/events"})
 
-        cluster.admin("registrar create looper --name Looper --password looper-secret")
+        cluster.admin("registrar create looper --name Looper --password looper-secret --allow-from 0.0.0.0/0 ::/0")
         cluster.admin("billing account looper EUR --limit 90000000.00")
         cluster.admin(f"registrar update looper --max-writes-per-second {LOOP_BUDGET}")
         self.domains["looper"] = []

@@ -15,7 +15,7 @@ use registry::{
         journal::{JournalKey, JournalRow},
         tables::JOURNAL,
     },
-    registrar::{AcceptedCertificate, RegistrarCreate, RegistrarProfile, SESSIONS_DEFAULT},
+    registrar::{ANYWHERE, AcceptedCertificate, RegistrarCreate, RegistrarProfile, SESSIONS_DEFAULT},
     repository::RepositoryCreate,
     tld::{self, DataModel, Policy, Tld, TldCreate},
 };
@@ -175,7 +175,7 @@ impl ScenarioRegistry {
             profile,
             password: password.expect("there is a key"),
             certificate: certificate.map(|byte| AcceptedCertificate { fingerprint: [byte; 32], until: None }),
-            allow_from: Vec::new(),
+            allow_from: ANYWHERE.to_vec(),
             sessions_max,
         }))
     }

@@ -102,7 +102,7 @@ impl WanCluster {
         // A file, because released programs don't know `tld create --open`.
         cluster.write("first-tld.toml", format!("zone = '{TLD}'\nregistrars = 'all'\n"));
         cluster.admin(1, "tld apply first-tld.toml --new");
-        cluster.admin(1, "registrar create alpha --name Alpha --password-stdin --max-sessions 200");
+        cluster.admin(1, "registrar create alpha --name Alpha --password-stdin --max-sessions 200 --allow-from 0.0.0.0/0 ::/0");
         cluster
     }
 

@@ -5,7 +5,7 @@
 
 use super::in_process::{Server, frame};
 use crate::{
-    fixture::{Fixture, keys, svtrid},
+    fixture::{Fixture, edit_registrar, keys, svtrid},
     scenario_parser::{self, Step},
     scenario_runner::{billing, lifecycle},
 };
@@ -333,6 +333,9 @@ fn state(view: &View) -> Vec<String> {
 fn passes(play: impl Fn(Fixture, &Server)) -> bool {
     let run = |way: Way| {
         let mut fixture = Fixture::new();
+        for handle in ["alpha", "beta", "gamma"] {
+            fixture.operate(edit_registrar(handle, |update| update.access.allow_from_anywhere = true));
+        }
         let server = Arc::new(Server::start(&fixture));
         let shared = server.clone();
         fixture.transport =

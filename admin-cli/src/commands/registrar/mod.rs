@@ -32,14 +32,14 @@ pub enum RegistrarCommand {
     ///
     /// All of it is done, or nothing. Without a password option, a password is generated and shown once.
     #[command(after_long_help = "Examples:\n  \
-        namingo-admin registrar onboard alpha --name \"Alpha Ltd\" --email ops@alpha.example --limit 500.00\n  \
-        namingo-admin registrar onboard beta --email ops@beta.example")]
+        namingo-admin registrar onboard alpha --name \"Alpha Ltd\" --email ops@alpha.example --allow-from 192.0.2.0/24\n  \
+        namingo-admin registrar onboard beta --email ops@beta.example --certificate beta.crt --limit 500.00")]
     Onboard(Box<onboard::OnboardArgs>),
     /// Accredit a registrar.
     ///
     /// Without a password option, a password is generated and shown once.
     #[command(after_long_help = "Examples:\n  \
-        namingo-admin registrar create alpha --name \"Alpha Ltd\"\n  \
+        namingo-admin registrar create alpha --name \"Alpha Ltd\" --allow-from 192.0.2.0/24\n  \
         namingo-admin registrar create beta --name \"Beta Inc\" --iana-id 9996 --url https://beta.example \\\n      \
         --abuse-email abuse@beta.example --abuse-phone +1.5555551234 --password-stdin < beta.password")]
     Create(Box<CreateRegistrarArgs>),
@@ -153,7 +153,7 @@ pub struct CreateRegistrarArgs {
 pub struct UpdateRegistrarArgs {
     #[command(flatten)]
     request: UpdateRegistrar,
-    /// Accept only this client certificate: a PEM or DER file, or its SHA-256 fingerprint; "" for the password alone
+    /// Accept only this client certificate: a PEM or DER file, or its SHA-256 fingerprint; "" for none
     #[arg(long, value_name = "FILE|FINGERPRINT", value_parser = argument_parsers::sole_certificate)]
     #[arg(conflicts_with_all = ["add_certificate", "withdraw_certificate", "no_certificate"])]
     certificate: Option<String>,
@@ -292,6 +292,8 @@ pub fn render_certificate(c: &CertificateView) -> String {
 
 fn render(r: &RegistrarView) -> String {
     let or = |items: Vec<String>, none: &str| if items.is_empty() { vec![none.to_owned()] } else { items };
+    let without_networks =
+        if r.loopback_only { "loopback only, until it has a certificate or a network" } else { "anywhere" };
     KeyValues::default()
         .with("registrar", &r.handle)
         .with("name", &r.name)
@@ -309,7 +311,7 @@ fn render(r: &RegistrarView) -> String {
             "certificate",
             or(r.certificates.iter().map(render_certificate).collect(), "none is demanded"),
         )
-        .with_each("connects from", or(r.allow_from.clone(), "anywhere"))
+        .with_each("connects from", or(r.allow_from.clone(), without_networks))
         .with("sessions", &format!("at most {}", r.sessions_max))
         .with_optional("write budget", r.write_budget)
         .with(

@@ -2,7 +2,7 @@
 
 use crate::{
     commands::auth::user::render_invitation,
-    input::password::PasswordArgs,
+    input::{argument_parsers, password::PasswordArgs},
     output::{
         generated_secrets::Submission,
         result::{CliError, CommandOutput},
@@ -18,6 +18,9 @@ use serde_json::{Value, json};
 pub struct OnboardArgs {
     #[command(flatten)]
     request: OnboardRegistrar,
+    /// The client certificate that it must use to log in: a PEM or DER file, or its SHA-256 fingerprint
+    #[arg(long, value_name = "FILE|FINGERPRINT", value_parser = argument_parsers::certificate)]
+    certificate: Option<String>,
     #[command(flatten)]
     password: PasswordArgs,
 }
@@ -25,7 +28,11 @@ pub struct OnboardArgs {
 impl OnboardArgs {
     pub async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
         let chosen = self.password.choose()?;
-        let request = OnboardRegistrar { password: chosen.password.clone(), ..self.request };
+        let request = OnboardRegistrar {
+            certificate: self.certificate,
+            password: chosen.password.clone(),
+            ..self.request
+        };
         let mut result = client.call(&request).await;
         // The panel shows the same message, so the node's text has no flag.
         if let Err(CallError::Failed(failure)) = &mut result

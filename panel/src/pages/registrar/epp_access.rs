@@ -21,7 +21,7 @@ use operations::{CertificateError, ClientCertificate, EppEndpoint, Mutation, Upd
 use registry::{
     RegistrarId,
     auth::Permission,
-    registrar::{self, Registrar},
+    registrar::{self, ANYWHERE, Registrar},
 };
 use std::net::IpAddr;
 
@@ -177,10 +177,11 @@ fn parse_change(
         let without = |all: &[IpNet], others: &[IpNet]| -> Vec<String> {
             all.iter().filter(|network| !others.contains(network)).map(ToString::to_string).collect()
         };
-        update.allow_from_anywhere = new.is_empty() && !old.is_empty();
-        if !update.allow_from_anywhere {
-            (update.allow_from, update.disallow_from) = (without(&new, old), without(old, &new));
+        if new.is_empty() && *old != ANYWHERE {
+            return Err(field_errors::at("networks", ctx.t("networks-last")));
         }
+        update.allow_from = without(&new, old);
+        update.disallow_from = without(old, &new);
     }
 
     Ok(Some(update))
@@ -202,12 +203,21 @@ async fn propose(ctx: &RequestContext, request: impl Mutation, registrar: &Regis
     preview::propose(ctx, preview::with_reason(ctx, request), dialog, Some(page(ctx, registrar).await)).await
 }
 
-/// A client certificate that expires within 30 days, unless a later one is there.
+/// Access that is not set up, or a client certificate that expires within 30 days, unless a later one is there.
 pub fn tasks(ctx: &RequestContext, inbox: &mut Inbox<'_>) -> Result<(), PageError> {
     let may_replace =
         ctx.has_permission(Permission::RegistrarAccess) && ctx.has_permission(Permission::RegistrarRead);
     let Some(id) = ctx.registrar().filter(|_| may_replace) else { return Ok(()) };
     let own = registrar::by_id(&ctx.view, id)?.ok_or(PageError::NotFound)?;
+    if own.is_loopback_only(&ctx.view)? {
+        let kind = TaskKind { key: "epp-access", icon: "key", tab: "access", list: "/access" };
+        inbox.add_one(
+            kind,
+            Due::Anytime,
+            Task::new("", "/access?form=networks", ctx.t("epp-access-missing")),
+        );
+    }
+
     let last = own.certificates.iter().map(|it| it.until.unwrap_or(registry::Timestamp::LAST)).max();
     if let Some(until) = last.filter(|until| *until < ctx.state_time().plus_days(30)) {
         let kind = TaskKind { key: "certificate", icon: "key", tab: "access", list: "/access" };

@@ -237,9 +237,12 @@ pub(super) fn access_card(ctx: &RequestContext, registrar: &Registrar) -> Card {
     };
     let table = Table::new(ctx.t("certificates"), columns).with_rows(registrar.certificates.iter().map(row));
 
-    let networks: Line = match registrar.allow_from.is_empty() {
-        true => Inline::Muted(ctx.t("from-anywhere")).into(),
-        false => Inline::Codes(registrar.allow_from.iter().map(ToString::to_string).collect()).into(),
+    let networks: Line = if registrar.is_loopback_only(&ctx.view).unwrap_or_default() {
+        Inline::Muted(ctx.t("epp-access-missing")).into()
+    } else if registrar.allow_from.is_empty() {
+        Inline::Muted(ctx.t("from-anywhere")).into()
+    } else {
+        Inline::Codes(registrar.allow_from.iter().map(ToString::to_string).collect()).into()
     };
 
     let mut card = Card::new("access", ctx.t("menu-access"));

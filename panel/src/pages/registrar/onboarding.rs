@@ -2,7 +2,7 @@
 
 use crate::{
     components::{Form, Page},
-    forms::{Email, Number, Optional, OrShow, Reason, Text, form},
+    forms::{Email, Number, Optional, OrShow, Reason, Text, Words, form},
     page_error::PageError,
     page_response::PageResult,
     pages::{auth::users, registrar},
@@ -25,6 +25,7 @@ form! {
         abuse_email: Optional<Email> = "abuse-email",
         abuse_phone: Optional = "abuse-phone" => hint("accounts-phone-hint"),
         password: Optional = "epp-password" => value("").hint("accounts-epp-password-hint"),
+        networks: Words = "allowed-from" => rows(2).hint("accounts-networks-hint"),
         reason: Reason => hint("reason-hint"),
         user: Text = "user-name"
             => heading("accounts-first-user").hint("accounts-first-user-hint").only_if(may_invite),
@@ -61,7 +62,8 @@ pub async fn create(ctx: RequestContext) -> PageResult {
         fax: None,
         email: input.email,
         certificate: None,
-        allow_from: Vec::new(),
+        allow_from: input.networks,
+        allow_from_anywhere: false,
         sessions_max: None,
         password: Secret::new(input.password.unwrap_or_else(unknown)),
     };

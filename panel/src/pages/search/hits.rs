@@ -155,7 +155,10 @@ impl Search<'_> {
         let address = self.text.parse::<IpAddr>().ok();
         let is_match = |found: &registrar::Registrar| {
             let profile = &found.profile;
-            address.is_some_and(|address| found.allow_from.iter().any(|net| net.contains(&address)))
+            // Access from anywhere would match every address.
+            let mut networks =
+                found.allow_from.iter().filter(|net| !registry::registrar::ANYWHERE.contains(net));
+            address.is_some_and(|address| networks.any(|net| net.contains(&address)))
                 || self.is_in(&profile.name)
                 || self.is_in(&found.handle)
                 || [&profile.email, &profile.abuse_email]

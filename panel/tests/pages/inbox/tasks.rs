@@ -15,7 +15,7 @@ use registry::{
     contact::{ContactTransfer, ContactUpdate},
     domain::{DomainDelete, DomainRestore, DomainTransfer, DomainUpdate, RestoreOp, TransferOp},
     engine::defect,
-    registrar::{AcceptedCertificate, RegistrarUpdate},
+    registrar::{ANYWHERE, AcceptedCertificate, RegistrarUpdate},
     reports,
     tld::Policy,
     types::authinfo::{AuthProof, NewAuthInfo},
@@ -381,6 +381,19 @@ async fn unclear_evidence_passes_from_the_registrar_to_staff() {
     )
     .await;
     assert_eq!(task(&harness, "administrator", "evidence").await, None);
+}
+
+#[tokio::test]
+async fn epp_access_is_a_task_until_it_is_set_up() {
+    let harness = Harness::new();
+    let mut update = RegistrarUpdate { handle: "alpha".into(), ..RegistrarUpdate::default() };
+    update.access.disallow_from = ANYWHERE.to_vec();
+    harness.operate(Command::RegistrarUpdate(update.into()));
+
+    assert_eq!(task(&harness, "alpha-accountant", "epp-access").await, None);
+    let path = task(&harness, "alpha-owner", "epp-access").await.unwrap();
+    handling::confirm(&harness, "alpha-owner", &path, &[("networks", "192.0.2.0/24")]).await;
+    assert_eq!(task(&harness, "alpha-owner", "epp-access").await, None);
 }
 
 #[tokio::test]

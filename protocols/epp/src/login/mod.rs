@@ -21,6 +21,7 @@ use registry::{
     registrar::{self, EppLogin, Registrar, RegistrarPassword},
     repository,
 };
+use storage::View;
 use tokio::time::Instant;
 use tracing::info;
 
@@ -176,13 +177,12 @@ impl<B: Backend> Session<B> {
         let repository = repository::load(&view).map_err(from_rule_error)?.name;
         let found =
             registrar::by_handle(&view, &login.client).map_err(|error| from_rule_error(error.into()))?;
+        self.check_address(&view, login, found.as_ref(), svtrid)?;
 
         // The view is released so that it isn't held while the password check waits for its turn.
         drop(view);
 
         let owner = PasswordOwner { repository, handle: registrar::fold_handle(&login.client) };
-
-        self.check_address(login, found.as_ref(), svtrid)?;
         let attempt = Attempt { login, password: &password, owner: &owner, svtrid };
         let (id, registrar) = self.authenticate(&attempt, found).await?;
 
@@ -354,17 +354,20 @@ impl<B: Backend> Session<B> {
     /// Whether a clID exists is not secret.
     fn check_address(
         &mut self,
+        view: &View,
         login: &LoginCommand,
         found: Option<&(RegistrarId, Registrar)>,
         svtrid: SvTrid,
     ) -> Result<(), EppError> {
         let Some((id, registrar)) = found else { return Ok(()) };
         let source = self.peer.address.ip();
-        registrar.validate_address(source).map_err(|refusal| {
-            self.service.failed_logins.increment(*id);
-            self.service.login_throttle.record_failure(source, &registrar::fold_handle(&registrar.handle));
-            self.login_refused(login, &LoginFailure::Refused(refusal), svtrid)
-        })
+        let refusal =
+            registrar.epp_address_refusal(view, source).map_err(|error| from_rule_error(error.into()))?;
+        let Some(refusal) = refusal else { return Ok(()) };
+
+        self.service.failed_logins.increment(*id);
+        self.service.login_throttle.record_failure(source, &registrar::fold_handle(&registrar.handle));
+        Err(self.login_refused(login, &LoginFailure::Refused(refusal), svtrid))
     }
 
     /// Checks the client certificate. A client with the right password learns if its own certificate has expired. For

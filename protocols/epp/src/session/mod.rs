@@ -425,12 +425,14 @@ impl<B: Backend> Session<B> {
         let access =
             self.service.cache.access(view, client.id).map_err(|error| from_rule_error(error.into()))?;
 
-        let verdict = match &*access {
-            Some(registrar) => registrar.validate_session(&client.login, self.backend.now()),
+        let refusal = match &*access {
+            Some(registrar) => registrar
+                .session_refusal(view, &client.login, self.backend.now())
+                .map_err(|error| from_rule_error(error.into()))?,
             // The view has no such registrar.
-            None => Err(Refusal::Suspended),
+            None => Some(Refusal::Suspended),
         };
-        verdict.map_err(|refusal| EppError::refused(&refusal))
+        refusal.map_or(Ok(()), |refusal| Err(EppError::refused(&refusal)))
     }
 
     pub(crate) fn client_info(&self) -> ClientInfo {

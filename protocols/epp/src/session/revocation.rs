@@ -31,9 +31,8 @@ impl OpenSessions {
     fn check_all(&self, view: &View, cache: &ViewCache, at: Timestamp) -> Result<(), StorageError> {
         for registrar in self.registrars() {
             if let Some(access) = &*cache.access(view, registrar)? {
-                self.end(registrar, |login| {
-                    access.validate_session(login, at).err().map(|refusal| refusal.reason())
-                });
+                // If the state can't be read, the session's next command reports that.
+                self.end(registrar, |login| Some(access.session_refusal(view, login, at).ok()??.reason()));
             }
         }
         Ok(())

@@ -19,7 +19,7 @@ use registry::{
     contact::ContactRole,
     crypto::{password_hash, seal::Keys},
     engine::feature_level::{LevelRaise, NEWEST},
-    registrar::{AcceptedCertificate, RegistrarCreate, RegistrarProfile, SESSIONS_DEFAULT},
+    registrar::{ANYWHERE, AcceptedCertificate, RegistrarCreate, RegistrarProfile, SESSIONS_DEFAULT},
     repository::RepositoryCreate,
     tld::{DataModel, Policy, TldCreate},
     view::ViewCache,
@@ -200,7 +200,7 @@ pub fn registrar(handle: &str, certificate: Option<[u8; 32]>) -> Command {
         profile,
         password,
         certificate: certificate.map(|fingerprint| AcceptedCertificate { fingerprint, until: None }),
-        allow_from: Vec::new(),
+        allow_from: ANYWHERE.to_vec(),
         sessions_max: if handle == "beta" { 3 } else { SESSIONS_DEFAULT },
     }))
 }

@@ -4,7 +4,7 @@ use crate::harness::{DAY, START, TestServer, login, name, object, thin};
 use net::Fingerprint;
 use registry::{
     Command, Timestamp,
-    registrar::{AcceptedCertificate, AccessChange, RegistrarUpdate},
+    registrar::{ANYWHERE, AcceptedCertificate, AccessChange, RegistrarUpdate},
 };
 
 fn change(server: &TestServer<registry::Standalone>, handle: &str, access: AccessChange) {
@@ -51,6 +51,25 @@ async fn address_is_checked_before_the_password_and_during_the_session() {
     inside.assert_closed().await;
     inside.assert_schema_valid();
     outside.assert_schema_valid();
+}
+
+#[tokio::test]
+async fn a_password_alone_logs_in_only_from_loopback() {
+    let server = TestServer::new();
+    let mut earlier = server.login("alpha").await;
+    change(&server, "alpha", AccessChange { disallow_from: ANYWHERE.to_vec(), ..AccessChange::default() });
+    earlier.expect(&thin("a.example"), 2501).await;
+
+    let mut outside = server.connect_from("2001:db8::9").await;
+    for password in ["alpha-secret", "wrong-secret"] {
+        let response = outside.expect(&login("alpha", password), 2200).await;
+        assert!(response.contains("add a client certificate or an allowed network"), "{response}");
+    }
+    outside.assert_schema_valid();
+    server.connect_from("::1").await.expect(&login("alpha", "alpha-secret"), 1000).await;
+
+    change(&server, "alpha", accept(6, None));
+    server.connect_with(Some(Fingerprint([6; 32]))).await.expect(&login("alpha", "alpha-secret"), 1000).await;
 }
 
 #[tokio::test]

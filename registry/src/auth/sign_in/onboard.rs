@@ -9,7 +9,7 @@ use crate::{
         refusal::RuleError,
         rule::{Rule, RuleContext},
     },
-    registrar::{RegistrarCreate, RegistrarPassword},
+    registrar::{AccessChange, RegistrarCreate, RegistrarPassword, RegistrarUpdate},
 };
 use serde::{Deserialize, Serialize};
 
@@ -26,6 +26,9 @@ pub struct RegistrarOnboard {
     pub registrar: OnboardedRegistrar,
     pub accounts: Vec<AccountSet>,
     pub user: UserInvite,
+    /// The certificate and networks of an imported registrar. A new one has them in its first step.
+    #[serde(with = "storage::Since::<10>")]
+    pub access: AccessChange,
 }
 
 impl RegistrarOnboard {
@@ -54,6 +57,10 @@ impl Rule for RegistrarOnboard {
         }
 
         self.first_step().apply(ctx)?;
+        if self.access != AccessChange::default() {
+            let access = self.access.clone();
+            RegistrarUpdate { handle: handle.clone(), access, ..RegistrarUpdate::default() }.apply(ctx)?;
+        }
         for account in &self.accounts {
             AccountSet { registrar: handle.clone(), ..account.clone() }.apply(ctx)?;
         }

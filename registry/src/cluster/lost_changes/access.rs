@@ -10,7 +10,7 @@ use crate::{
     },
     engine::tables::{SESSION, USER},
     registrar::{
-        self, AcceptedCertificate, AccessChange, Registrar, RegistrarFreeze, RegistrarSuspend,
+        self, ANYWHERE, AcceptedCertificate, AccessChange, Registrar, RegistrarFreeze, RegistrarSuspend,
         RegistrarUpdate,
     },
     view::state_time,
@@ -20,7 +20,7 @@ use ipnet::IpNet;
 use std::net::{IpAddr, Ipv4Addr};
 use storage::{Read, StorageError, View};
 
-/// An empty list of certificates or networks lets everybody in. So the last one gives way to one that no client has. Its
+/// An empty list of certificates or networks restricts nothing. So the last one gives way to one that no client has. Its
 /// successor in the lost state may be a thief's.
 const NO_CERTIFICATE: AcceptedCertificate = AcceptedCertificate { fingerprint: [0; 32], until: None };
 const NO_ADDRESS: IpAddr = IpAddr::V4(Ipv4Addr::BROADCAST);
@@ -46,8 +46,7 @@ pub(super) fn compare(restored: &View, lost: &View) -> Result<Vec<LostChange>, S
     for (id, old) in registrar::all(restored)? {
         let Some(new) = registrar::by_id(lost, id)? else { continue };
         found.extend(secrets::of_registrar(restored, lost, &new)?);
-        found.extend(of_certificates(&old, &new));
-        found.extend(of_networks(&old, &new));
+        found.extend(of_connections(restored, lost, &old, &new)?);
         found.extend(of_suspension(&old, &new));
         if api_token::is_refused(lost, id)? && !api_token::is_refused(restored, id)? {
             let refuse = api_token::ApiAccessSet { registrar: old.handle.clone(), is_refused: true };
@@ -149,13 +148,42 @@ fn access_revocation(registrar: &Registrar, what: &str, access: AccessChange) ->
     LostChange::revocation(format!("{what} of registrar {handle}"), repeat)
 }
 
-fn of_certificates(old: &Registrar, new: &Registrar) -> Vec<LostChange> {
-    let mut found = Vec::new();
-    // Without a list, it accepts every certificate.
-    if new.certificates.is_empty() {
-        return found;
+fn of_connections(
+    restored: &View,
+    lost: &View,
+    old: &Registrar,
+    new: &Registrar,
+) -> Result<Vec<LostChange>, StorageError> {
+    if old.is_loopback_only(restored)? {
+        // Its first certificate or network would let somebody in. So the networks that limited its tokens are only listed.
+        return Ok(Vec::from_iter(of_networks(old, new).map(|change| LostChange { repeat: None, ..change })));
+    }
+    if new.is_loopback_only(lost)? {
+        let mut found = of_certificates(old, new);
+        if old.certificates.is_empty() && !old.allow_from.is_empty() {
+            found.push(closure(old));
+        }
+        return Ok(found);
     }
 
+    // Without a list, it accepts every certificate.
+    let mut found = if new.certificates.is_empty() { Vec::new() } else { of_certificates(old, new) };
+    found.extend(of_networks(old, new));
+    Ok(found)
+}
+
+/// Takes all networks away.
+fn closure(old: &Registrar) -> LostChange {
+    let mut access = AccessChange { disallow_from: old.allow_from.clone(), ..AccessChange::default() };
+    // Only the choice of anywhere can be revoked without a replacement.
+    if old.allow_from != ANYWHERE {
+        access.allow_from.push(IpNet::from(NO_ADDRESS));
+    }
+    access_revocation(old, "login with the password alone", access)
+}
+
+fn of_certificates(old: &Registrar, new: &Registrar) -> Vec<LostChange> {
+    let mut found = Vec::new();
     let keeps_one = old.certificates.iter().any(|it| is_among(it, &new.certificates));
     for gone in old.certificates.iter().filter(|it| !is_among(it, &new.certificates)) {
         let mut what = describe(gone);
@@ -188,7 +216,7 @@ fn of_certificates(old: &Registrar, new: &Registrar) -> Vec<LostChange> {
 
 /// Leaves the addresses that both states let in.
 fn of_networks(old: &Registrar, new: &Registrar) -> Option<LostChange> {
-    if new.allow_from.is_empty() {
+    if new.allow_from.is_empty() || new.allow_from == ANYWHERE {
         return None;
     }
     if old.allow_from.is_empty() {

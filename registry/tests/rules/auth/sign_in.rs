@@ -119,6 +119,7 @@ fn onboard(handle: &str, user: &str, limit: i64) -> Command {
         registrar: OnboardedRegistrar::New(Box::new(registrar(handle))),
         accounts: vec![AccountSet { registrar: handle.into(), currency, limit: Some(limit), warn: None }],
         user: UserInvite { name: user.into(), add: Some(add), email: None, mailbox: None },
+        access: Default::default(),
     }))
 }
 

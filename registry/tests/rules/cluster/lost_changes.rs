@@ -211,6 +211,26 @@ fn a_repetition_lets_in_no_certificate_or_address_that_the_restored_state_refuse
 }
 
 #[test]
+fn a_repetition_leaves_a_registrar_closed_that_either_state_closes() {
+    let first = AccessChange {
+        add_certificate: Some(certificate(1)),
+        allow_from: vec!["192.0.2.0/24".parse().unwrap()],
+        ..Default::default()
+    };
+    let open = AccessChange { allow_from_anywhere: true, ..Default::default() };
+    let close = AccessChange { disallow_from: registrar::ANYWHERE.to_vec(), ..Default::default() };
+    for (before, lost) in [(AccessChange::default(), first), (open, close)] {
+        let mut restore = Restore::after(|fixture| drop(fixture.operate(access(before.clone()))));
+        restore.lose_all([access(lost)]);
+        assert_eq!(restore.repeat_protections().len(), 1);
+
+        let view = restore.restored.view();
+        let (_, alpha) = registrar::by_handle(&view, "alpha").unwrap().unwrap();
+        assert!(alpha.is_loopback_only(&view).unwrap(), "{before:?}");
+    }
+}
+
+#[test]
 fn a_lost_freeze_is_repeated() {
     let mut restore = Restore::after(|_| ());
     let freeze = registrar::RegistrarFreeze { handle: "alpha".into(), note: "stolen password".into() };

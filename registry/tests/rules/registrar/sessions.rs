@@ -9,7 +9,7 @@ use registry::{
 
 fn log_in(fixture: &Fixture) -> EppLogin {
     let (_, alpha) = registrar::by_handle(&fixture.view(), "alpha").unwrap().unwrap();
-    let client = ClientInfo { address: [192, 0, 2, 7].into(), certificate: None };
+    let client = ClientInfo { address: [127, 0, 0, 1].into(), certificate: None };
     EppLogin { client, session_resets: alpha.session_resets }
 }
 
@@ -28,7 +28,16 @@ pub fn refusals() -> Vec<Case> {
     let request = create_in(&fixture, log_in(&fixture), "a.example");
     suspend_briefly(&fixture);
     let Outcome::Refused(refusal) = fixture.send(&request) else { panic!("the session still writes") };
-    vec![(refusal, Refusal::AccessEnded)]
+
+    let mut outside = log_in(&fixture);
+    outside.client.address = [192, 0, 2, 7].into();
+    let Outcome::Refused(of_outside) = fixture.send(&create_in(&fixture, outside, "a.example")) else {
+        panic!("a password alone writes")
+    };
+    vec![
+        (refusal, Refusal::AccessEnded),
+        (of_outside, Refusal::AccessNotSetUp { address: "192.0.2.7".into() }),
+    ]
 }
 
 #[test]
