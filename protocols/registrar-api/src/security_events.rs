@@ -1,14 +1,14 @@
-//! What the API writes to the security log: uses of tokens, refused permissions and views of contacts.
+//! What the API writes to the security log: uses of tokens, changes of webhooks, refused permissions and views of contacts.
 
 use crate::{problem::Problem, request, route::Route, server::Connection};
 use axum::http::HeaderMap;
 use epp::session::security_events::is_denial;
 use registry::{
-    Freshness,
+    Command, Freshness, SvTrid,
     auth::api_token::{self, ApiCaller, ApiToken},
     registrar,
 };
-use security_log::{Client, EventKind, Interface};
+use security_log::{Client, EventKind, Interface, SecurityEvent};
 use std::sync::atomic::Ordering;
 
 const SIGN_IN_ACTION: &str = "connect";
@@ -36,6 +36,23 @@ impl Connection {
                 self.client(&caller.handle, &caller.token).event(EventKind::PermissionDenied, route.verb);
             event.about([object]).failed(&problem.code).record();
         }
+    }
+
+    /// The event to record once the command is done, if it changes a credential.
+    pub(crate) fn credential_change(
+        &self,
+        caller: &ApiCaller,
+        command: &Command,
+        svtrid: SvTrid,
+    ) -> Option<SecurityEvent> {
+        if !matches!(
+            command,
+            Command::WebhookCreate(_) | Command::WebhookRotate(_) | Command::WebhookDelete(_)
+        ) {
+            return None;
+        }
+        let event = self.client(&caller.handle, &caller.token).event(EventKind::Action, command.name());
+        Some(SecurityEvent { svtrid: Some(svtrid.to_string()), ..event.about([command.object()]) })
     }
 
     pub(crate) fn record_view(&self, caller: &ApiCaller, route: &Route, handle: &str) {

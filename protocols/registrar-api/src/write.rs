@@ -124,6 +124,8 @@ impl Call {
                 }
                 IdentityCheck::attach(&view, &self.services().keys, &mut command)?;
             }
+            let svtrid = self.activity.lock().svtrid;
+            let credential_change = self.connection.credential_change(&self.caller, &command, svtrid);
             let command = Command::Conditional(Box::new(Conditional {
                 command: Box::new(command),
                 key: self.key.as_ref().map(|key| key.key),
@@ -133,7 +135,6 @@ impl Call {
                 record_version: None,
             }));
 
-            let svtrid = self.activity.lock().svtrid;
             let outcome = if self.is_dry_run {
                 apply::dry_run(&view, &self.actor, &command, backend.now())?.0
             } else {
@@ -141,7 +142,11 @@ impl Call {
             };
             match outcome {
                 Outcome::Done(reply) => {
+                    // A dry run ends here.
                     let reply = self.note_success(reply)?;
+                    if let Some(event) = credential_change {
+                        event.record();
+                    }
                     let view = backend.view(Freshness::After(svtrid)).await?;
                     return Ok(Done { reply, view, is_replay: false });
                 }

@@ -65,6 +65,11 @@ fn use_epp(registry: &TestCluster) {
     );
     session.expect(&info, 1000);
     registry.session(1, "beta").expect(&info, 2201);
+
+    let new_password = "<login><clID>gamma</clID><pw>gamma-secret</pw><newPW>Kq7tR2xW5zD8</newPW>\
+         <options><version>1.0</version><lang>en</lang></options>\
+         <svcs><objURI>urn:ietf:params:xml:ns:domain-1.0</objURI></svcs></login>";
+    Session::open(registry.at(1, 7700)).expect(new_password, 1000);
 }
 
 struct Rsyslog(Child);
@@ -152,6 +157,9 @@ fn each_interface_says_who_did_what_from_where() {
         assert!(response.headers.contains_key(name), "the API lacks {name}");
     }
     assert_eq!(ApiClient::new(&registry, 1, "beta").send(&request, &Value::Null).status, 403);
+    // It takes only an event that doesn't happen here, so it is never called.
+    let webhook = serde_json::json!({"url": "http://127.0.0.1:9/hook", "event_types": ["invoice.created"]});
+    assert_eq!(ApiClient::new(&registry, 1, "gamma").send("POST /webhooks", &webhook).status, 201);
     let stranger = ApiClient { token: "nmg_guessed".into(), ..api };
     for _ in 0..25 {
         assert_eq!(stranger.send(&request, &Value::Null).status, 401);
@@ -175,6 +183,8 @@ fn each_interface_says_who_did_what_from_where() {
         "epp, sign_in, success, alpha, 127.0.0.9, login",
         "epp, data_access, success, alpha, 127.0.0.9, contact:info, demo-holder",
         "epp, permission_denied, failure, beta, 127.0.0.1, contact:info, not_sponsor, demo-holder",
+        "epp, action, success, gamma, 127.0.0.1, registrar_password, gamma",
+        "registrar_api, action, success, gamma, 127.0.0.1, webhook_create, 127.0.0.1",
         "registrar_api, sign_in, success, alpha, 127.0.0.1, connect",
         "registrar_api, data_access, success, alpha, 127.0.0.1, contact:info, demo-holder",
         "registrar_api, permission_denied, failure, beta, 127.0.0.1, contact:info, not_sponsor, demo-holder",
@@ -188,7 +198,7 @@ fn each_interface_says_who_did_what_from_where() {
 
     // The banner of `dev` has the passwords, but no level.
     for line in registry.log().lines().filter(|line| line.contains(" INFO ")) {
-        for secret in ["alpha-secret", "Wrong-Pass", "nmg_", "Robin", "holder.example"] {
+        for secret in ["alpha-secret", "Wrong-Pass", "Kq7tR2", "nmg_", "Robin", "holder.example"] {
             assert!(!line.contains(secret), "{line}");
         }
     }

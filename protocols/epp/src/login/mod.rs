@@ -457,7 +457,9 @@ impl<B: Backend> Session<B> {
         let outcome =
             registry::execute_for(&self.backend, command, Actor::Registrar(id), svtrid, client).await;
         let subject = CommandSubject::new(Ns::Epp, handle);
-        from_outcome(outcome, &subject).map(drop)
+        let result = from_outcome(outcome, &subject).map(drop);
+        self.record_new_password(handle, result.as_ref().err(), svtrid);
+        result
     }
 }
 

@@ -1,10 +1,14 @@
-//! What a session writes to the security log: logins, refused permissions and views of contacts.
+//! What a session writes to the security log: logins, new passwords, refused permissions and views of contacts.
 
 use crate::{
-    error::EppError, login::LoginCommand, request_kind::RequestKind, response::Response, session::Session,
+    error::EppError,
+    login::LoginCommand,
+    request_kind::RequestKind,
+    response::{Response, result_code::ResultCode},
+    session::Session,
 };
-use registry::{Backend, Freshness, Refusal, SvTrid, registrar};
-use security_log::{Client, EventKind, Interface, SecurityEvent};
+use registry::{Backend, CommandKind, Freshness, Refusal, SvTrid, registrar};
+use security_log::{Client, EventKind, EventOutcome, Interface, SecurityEvent};
 
 /// Whether a refusal is for lack of a permission: 2201 is "Authorization error".
 pub fn is_denial(code: u16, refusal: &str) -> bool {
@@ -27,6 +31,19 @@ impl<B: Backend> Session<B> {
                 event.client.credential =
                     certificate.map(|it| format!("certificate {}", net::Fingerprint(it)));
             }
+        }
+        SecurityEvent { svtrid: Some(svtrid.to_string()), ..event }.record();
+    }
+
+    /// Records the change of the password in a login, before the session has a client.
+    pub(crate) fn record_new_password(&self, handle: &str, error: Option<&EppError>, svtrid: SvTrid) {
+        let client = Client { registrar: Some(handle.to_owned()), ..self.security_client() };
+        let mut event =
+            client.event(EventKind::Action, CommandKind::RegistrarPassword.name()).about([handle]);
+        match error {
+            Some(error) if error.code == ResultCode::FailedEnding => event.outcome = EventOutcome::Unknown,
+            Some(error) => event = event.failed(error.refusal.unwrap_or("failed")),
+            None => {}
         }
         SecurityEvent { svtrid: Some(svtrid.to_string()), ..event }.record();
     }
