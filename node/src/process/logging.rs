@@ -11,12 +11,14 @@ use std::{
     thread,
     time::Duration,
 };
+use tracing::Level;
 use tracing_appender::non_blocking::{ErrorCounter, NonBlockingBuilder, WorkerGuard};
 use tracing_subscriber::{
     EnvFilter,
     fmt::{
         format::Writer,
         time::{FormatTime, SystemTime},
+        writer::MakeWriterExt,
     },
     layer::SubscriberExt,
     util::SubscriberInitExt,
@@ -54,12 +56,15 @@ pub fn start(node: Option<u64>, filter: &str) {
         .thread_name("log")
         .finish(BatchWriter(BufWriter::with_capacity(BUFFER_BYTES, IgnoreErrors(stderr()))));
     *LOG.lock() = Some((guard, writer.error_counter()));
+    // Only warnings and errors suggest commands. Other lines, such as the security log's, quote what users have typed.
+    let queue = writer.clone();
+    let completing = move || CompleteCommands(queue.clone());
     #[cfg(feature = "otlp")]
     let filter = filter.add_directive(super::otlp::always());
     let subscriber = tracing_subscriber::fmt()
         .with_env_filter(filter)
         .with_timer(LinePrefix { node })
-        .with_writer(writer)
+        .with_writer(completing.with_max_level(Level::WARN).or_else(writer))
         .log_internal_errors(false)
         .with_ansi(stderr().is_terminal())
         .with_target(false)
@@ -116,15 +121,28 @@ impl<W: io::Write> io::Write for IgnoreErrors<W> {
     }
 }
 
-/// Collects lines until a flush, and completes the commands in them. The log thread flushes when the queue is empty, and then pauses.
-struct BatchWriter<W: io::Write>(BufWriter<W>);
+/// Completes the commands in each line.
+struct CompleteCommands<W>(W);
 
-impl<W: io::Write> io::Write for BatchWriter<W> {
+impl<W: io::Write> io::Write for CompleteCommands<W> {
     fn write(&mut self, line: &[u8]) -> io::Result<usize> {
         match str::from_utf8(line).ok().filter(|text| command_hint::has_command(text)) {
             Some(text) => self.0.write_all(command_hint::complete(text).as_bytes()).map(|()| line.len()),
             None => self.0.write(line),
         }
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        self.0.flush()
+    }
+}
+
+/// Collects lines until a flush. The log thread flushes when the queue is empty, and then pauses.
+struct BatchWriter<W: io::Write>(BufWriter<W>);
+
+impl<W: io::Write> io::Write for BatchWriter<W> {
+    fn write(&mut self, line: &[u8]) -> io::Result<usize> {
+        self.0.write(line)
     }
 
     fn flush(&mut self) -> io::Result<()> {

@@ -47,6 +47,7 @@ fn use_admin_api(registry: &TestCluster) {
     admin(registry, "user remove ada");
     as_ada("tld list");
     admin(registry, "data check");
+    assert!(!registry.try_admin(1, &["registrar", "resume", "namingo-admin doctor"]).0);
 
     // It fails after its response has begun.
     let subject = r#"{"subject": {"emails": ["nobody@holder.example"], "reason": "ticket"}}"#;
@@ -177,6 +178,7 @@ fn each_interface_says_who_did_what_from_where() {
         "admin, action, pending, ada, 127.0.0.1, approval_request, domain_move example.test, approval 1",
         "admin, sign_in, failure, ada, 127.0.0.1, connect, no_access",
         "admin, action, success, owner of node 1, data/check",
+        "admin, action, failure, owner of node 1, registrar_resume, not_found, namingo-admin doctor",
         "admin, action, failure, owner of node 1, privacy/erase-stream, nothing_to_erase",
         "epp, sign_in, failure, 127.0.0.9, login, login_unknown_client",
         "epp, sign_in, failure, alpha, 127.0.0.9, login, login_wrong_password",
