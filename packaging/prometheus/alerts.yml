@@ -24,6 +24,13 @@ groups:
           summary: "{{ $labels.instance }} does not answer. Its process, its machine or the network is gone, or it is repairing its state."
           docs: A node died
 
+      - alert: MetricsWithheld
+        expr: max by (job) (namingo_metrics_withheld) == 1
+        labels: { severity: ticket }
+        annotations:
+          summary: Prometheus gets only some metrics, so the alerts about cases, duties and name servers can't fire. List it in access.metrics.
+          docs: Metrics are withheld
+
       - alert: NobodyLeads
         expr: max by (job) (namingo_raft_is_leader) == 0
         for: 10s

@@ -7,5 +7,5 @@ scrape_configs:
   - job_name: namingo
     scrape_interval: 10s
     static_configs:
-      # the address `metrics` of every node
+      # the address `metrics` of every node; list this machine in access.metrics of their cluster.toml
       - targets: ["192.0.2.1:7090", "192.0.2.2:7090", "192.0.2.3:7090"]

@@ -201,6 +201,7 @@ fn a_written_file_reads_back() {
         proxies: vec!["127.0.0.1/32".parse().unwrap()],
         refused: vec!["192.0.2.0/24".parse().unwrap(), "2001:db8::/32".parse().unwrap()],
         unlimited: Vec::new(),
+        metrics: vec!["198.51.100.7/32".parse().unwrap()],
     };
     let file = ClusterFile { access, limits, ..file };
     file.write().unwrap();

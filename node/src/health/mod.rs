@@ -16,7 +16,7 @@ mod validity;
 pub use consensus_report::consensus_report;
 pub use drain::Drain;
 pub use not_serving::NotServing;
-pub use readiness::Readiness;
+pub use readiness::{NotReady, Readiness};
 pub use replication::Replication;
 pub use serving_query::ServingQuery;
 pub use validity::Validity;

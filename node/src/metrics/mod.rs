@@ -4,6 +4,7 @@
 //!
 //! The other files of this folder have the metrics of one subject each. They may not know jobs or servers.
 
+pub(crate) mod audience;
 pub(crate) mod cases;
 pub(crate) mod defects;
 pub(crate) mod mail;

@@ -2,6 +2,7 @@
 
 use crate::{
     health::{NotServing, Readiness, ServingQuery},
+    metrics::audience::Audience,
     partition_member::{PartitionState, PartitionStatus, PartitionTable, TLD_PROBLEMS},
     servers::{
         self,
@@ -31,7 +32,14 @@ pub async fn open(
     readiness: Vec<Arc<Readiness>>,
 ) -> Result<impl Future<Output = ()> + use<>, BindError> {
     registry.register_collector(Box::new(PartitionCollector(table.clone())));
-    let pages = Box::new(move |uri: &Uri| page(uri, &table.status(), &readiness));
+    let pages = Box::new(move |uri: &Uri, audience: Audience| {
+        let mut all = table.status();
+        // An error can name files and the addresses of voters.
+        if audience == Audience::Stranger {
+            all.iter_mut().for_each(|status| status.error = None);
+        }
+        page(uri, &all, &readiness)
+    });
     servers::status::open(address, access, registry, metrics, pages).await
 }
 

@@ -1,9 +1,10 @@
-//! `/metrics`, `/healthz`, `/readyz` and `/servingz` over plain HTTP, only for the operator's network.
+//! `/metrics`, `/healthz`, `/readyz` and `/servingz` over plain HTTP. Nobody logs in, so a client's address decides how
+//! much it gets.
 
 use crate::{
     consensus::RaftNode,
-    health::{Readiness, ServingQuery},
-    metrics::{NodeStats, RaftCollector},
+    health::{NotReady, Readiness, ServingQuery},
+    metrics::{NodeStats, RaftCollector, audience::Audience},
     process::logging,
 };
 use bytes::Bytes;
@@ -11,7 +12,8 @@ use config::{AccessConfig, ClusterFile};
 use http_body_util::Full;
 use hyper::{Method, Request, Response, StatusCode, Uri, body::Incoming, header, service::service_fn};
 use net::{
-    AccessList, BindError, ClientTimeouts, Listener, ListenerLimits, Metrics, PlainTcp, QueryRates, Service,
+    AccessList, BindError, ClientTimeouts, Listener, ListenerLimits, Metrics, Peer, PlainTcp, QueryRates,
+    Service,
     http_connection::{ConnectionMetrics, HttpLimits},
 };
 use prometheus_client::{metrics::gauge::ConstGauge, registry::Registry};
@@ -41,7 +43,7 @@ pub const PLAIN: &str = "text/plain; charset=utf-8";
 
 pub type StatusResponse = Response<Full<Bytes>>;
 /// Answers every path but `/metrics` and `/healthz`.
-pub type StatusPages = Box<dyn Fn(&Uri) -> StatusResponse + Send + Sync>;
+pub type StatusPages = Box<dyn Fn(&Uri, Audience) -> StatusResponse + Send + Sync>;
 
 /// The endpoint of a node whose consensus has not started, until the result is dropped. `/healthz` succeeds, so that no
 /// supervisor interrupts a long repair or wait.
@@ -58,7 +60,7 @@ pub async fn serve_unavailable(
         let mut registry = Registry::default();
         let metrics = Metrics::register(&mut registry);
         registry.register("namingo_ready", "Whether /readyz succeeds", ConstGauge::new(0_i64));
-        let pages = Box::new(move |_: &Uri| plain(StatusCode::SERVICE_UNAVAILABLE, reason));
+        let pages = Box::new(move |_: &Uri, _: Audience| plain(StatusCode::SERVICE_UNAVAILABLE, reason));
         tasks.spawn(open(address, &file.access, registry, metrics, pages).await?);
     }
     Ok(tasks)
@@ -96,11 +98,8 @@ impl StatusServer {
         self.registry.register_collector(Box::new(RaftCollector(Arc::new(stats))));
 
         let readiness = self.readiness;
-        let pages = Box::new(move |uri: &Uri| match uri.path() {
-            "/readyz" => {
-                let (passes, text) = readiness.page();
-                verdict(passes, text)
-            }
+        let pages = Box::new(move |uri: &Uri, audience: Audience| match uri.path() {
+            "/readyz" => readiness_page(&readiness, audience),
             "/servingz" => serving_page(uri, |query| {
                 let (passes, reason) = query.evaluate(readiness.check_serving(query.max_age));
                 verdict(passes, format!("{reason}\n"))
@@ -116,6 +115,7 @@ struct Endpoint {
     registry: Registry,
     metrics: Metrics,
     pages: StatusPages,
+    access: AccessConfig,
 }
 
 /// Binds a status port. The returned future serves until it is dropped.
@@ -131,20 +131,21 @@ pub async fn open(
 ) -> Result<impl Future<Output = ()> + use<>, BindError> {
     let listener = Listener::bind(address, Service::Status, LIMITS, metrics.clone()).await?;
     // The other lists are for the public services.
-    let access = AccessList { proxies: access.proxies.clone(), ..AccessList::default() };
-    let listener = listener.with_access(Arc::new(access), QueryRates::default());
-    Ok(serve(listener, Arc::new(Endpoint { registry, metrics, pages })))
+    let proxies = AccessList { proxies: access.proxies.clone(), ..AccessList::default() };
+    let listener = listener.with_access(Arc::new(proxies), QueryRates::default());
+    Ok(serve(listener, Arc::new(Endpoint { registry, metrics, pages, access: access.clone() })))
 }
 
 async fn serve(listener: Listener, server: Arc<Endpoint>) {
     let (_kept, never) = net::shutdown();
-    let connection = move |stream, _peer, shutdown| {
+    let connection = move |stream, peer: Peer, shutdown| {
         let server = server.clone();
+        let audience = Audience::of(peer.address.ip(), &server.access);
         async move {
             let metrics = ConnectionMetrics { service: Service::Status, metrics: server.metrics.clone() };
             let handler = service_fn(move |request| {
                 let server = server.clone();
-                async move { Ok::<_, Infallible>(server.respond(&request)) }
+                async move { Ok::<_, Infallible>(server.respond(&request, audience)) }
             });
             net::http_connection::serve_connection(stream, handler, HTTP_LIMITS, &metrics, shutdown).await;
         }
@@ -153,12 +154,12 @@ async fn serve(listener: Listener, server: Arc<Endpoint>) {
 }
 
 impl Endpoint {
-    fn respond(&self, request: &Request<Incoming>) -> StatusResponse {
+    fn respond(&self, request: &Request<Incoming>, audience: Audience) -> StatusResponse {
         if !matches!(*request.method(), Method::GET | Method::HEAD) {
             return plain(StatusCode::METHOD_NOT_ALLOWED, "GET or HEAD\n");
         }
         match request.uri().path() {
-            "/metrics" => match net::metrics::exposition(&self.registry) {
+            "/metrics" => match audience.exposition(&self.registry) {
                 Ok(text) => with_type(StatusCode::OK, net::metrics::CONTENT_TYPE, text.into()),
                 Err(error) => {
                     tracing::error!(%error, "metrics can't be written");
@@ -166,9 +167,19 @@ impl Endpoint {
                 }
             },
             "/healthz" => plain(StatusCode::OK, "alive\n"),
-            _ => (self.pages)(request.uri()),
+            _ => (self.pages)(request.uri(), audience),
         }
     }
+}
+
+fn readiness_page(readiness: &Readiness, audience: Audience) -> StatusResponse {
+    // The whole reason has the leader's address.
+    if audience == Audience::Stranger && matches!(readiness.check(), Err(NotReady::LeaderUnreachable { .. }))
+    {
+        return plain(StatusCode::SERVICE_UNAVAILABLE, "this node can't reach the leader\n");
+    }
+    let (passes, text) = readiness.page();
+    verdict(passes, text)
 }
 
 pub fn serving_page(uri: &Uri, page: impl FnOnce(ServingQuery) -> StatusResponse) -> StatusResponse {

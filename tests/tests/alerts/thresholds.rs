@@ -4,8 +4,7 @@ use serde_json::json;
 use std::{fs, process::Command};
 
 /// The alerts that these tests look at. Others fire because a case lacks their series.
-const CHECKED: &str =
-    "Job.*|Scrub.*|.*Mail.*|DiskSlow|.*Stalled|LinkStuck|LogConflict|VoterOverdue|LeaderSteppedAside";
+const CHECKED: &str = "Job.*|Scrub.*|.*Mail.*|DiskSlow|.*Stalled|LinkStuck|LogConflict|VoterOverdue|LeaderSteppedAside|MetricsWithheld";
 
 /// Series with a value each minute, and the minute at which the alerts are checked.
 struct Case<'a>(&'a [(&'a str, &'a str)], u32);
@@ -99,6 +98,13 @@ fn a_stalled_disk_or_a_stuck_link_is_noticed_if_it_lasts() {
     let link = [("namingo_link_stuck{job=\"namingo\",node=\"3\"}", "0 1 0 1x5")];
     Case(&link, 1).assert_quiet();
     Case(&link, 4).assert_fires("LinkStuck");
+}
+
+#[test]
+fn withheld_metrics_are_noticed() {
+    let withheld = [("namingo_metrics_withheld{job=\"namingo\"}", "0 0 1")];
+    Case(&withheld, 1).assert_quiet();
+    Case(&withheld, 2).assert_fires("MetricsWithheld");
 }
 
 #[test]

@@ -6,7 +6,11 @@ use std::{
     sync::mpsc,
     thread,
 };
-use tests::test_cluster::{TestCluster, connect, is_ready};
+use tests::{
+    epp_session::Session,
+    test_cluster::{TestCluster, connect, is_ready},
+    text::{assert_has, assert_lacks},
+};
 
 const CHALLENGE_PORT: u16 = 7014;
 const STATUS_PORT: u16 = 7090;
@@ -61,10 +65,13 @@ fn acme_and_the_bucket_use_the_proxy() {
 }
 
 #[test]
-fn a_health_check_works_with_and_without_a_proxy_header() {
+fn a_proxy_header_is_optional_on_the_status_port_and_decides_who_gets_all_metrics() {
     let mut registry = TestCluster::start(1, 0);
     assert!(registry.stop());
-    registry.configure("[node.1]", "[access]\nproxies = ['127.0.0.0/8']\n[node.1]");
+    registry.configure(
+        "[node.1]",
+        "[access]\nproxies = ['127.0.0.1/32']\nmetrics = ['198.51.100.0/24']\n[node.1]",
+    );
     registry.spawn_node(1);
     let status = registry.at(1, STATUS_PORT);
     registry.wait_until("a check without the header passes", || is_ready(status));
@@ -74,4 +81,34 @@ fn a_health_check_works_with_and_without_a_proxy_header() {
     let mut response = String::new();
     stream.read_to_string(&mut response).unwrap();
     assert!(response.contains(" 200 OK"), "{response}");
+
+    let mut session = Session::try_open_from([127, 0, 0, 9].into(), registry.at(1, 7700)).unwrap();
+    session.login("alpha", "alpha-secret");
+    session.command("<poll op='req'/>").unwrap();
+    for client in [[127, 0, 0, 9], [198, 51, 100, 7]] {
+        assert_has(
+            &metrics_for(client, status),
+            &["alpha", "namingo_cases_", "\nnamingo_metrics_withheld 0\n"],
+        );
+    }
+    let public = metrics_for([192, 0, 2, 1], status);
+    assert_lacks(&public, &["alpha", "namingo_registrar_", "namingo_cases_", "namingo_urs_"]);
+    assert_has(
+        &public,
+        &["\nnamingo_ready ", "\nnamingo_log_fsync_seconds_bucket{", "\nnamingo_metrics_withheld 1\n"],
+    );
+}
+
+/// Asks as a proxy does, with a header that names its client.
+fn metrics_for(client: [u8; 4], status: SocketAddr) -> String {
+    let mut request = b"\r\n\r\n\0\r\nQUIT\n\x21\x11\0\x0c".to_vec();
+    request.extend(client);
+    request.extend([127, 0, 0, 1, 0, 1, 0, 1]);
+    request.extend(b"GET /metrics HTTP/1.0\r\n\r\n");
+
+    let mut stream = connect(status).unwrap();
+    stream.write_all(&request).unwrap();
+    let mut response = String::new();
+    stream.read_to_string(&mut response).unwrap();
+    response
 }

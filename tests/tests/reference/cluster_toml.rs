@@ -62,6 +62,7 @@ fn defaults(file: &ClusterFile) -> BTreeMap<String, String> {
             ("access.proxies", networks(&file.access.proxies)),
             ("access.refused", networks(&file.access.refused)),
             ("access.unlimited", networks(&file.access.unlimited)),
+            ("access.metrics", networks(&file.access.metrics)),
             ("dns_checks.allow_networks", networks(&file.dns_checks.allow_networks)),
             ("dns_checks.port", file.dns_checks.port.to_string()),
             ("dns_checks.watch_every_s", file.dns_checks.watch_every_s.to_string()),

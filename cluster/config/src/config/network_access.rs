@@ -10,6 +10,8 @@ pub struct AccessConfig {
     pub refused: Vec<IpNet>,
     /// They may send any number of queries.
     pub unlimited: Vec<IpNet>,
+    /// They get all metrics, as loopback does.
+    pub metrics: Vec<IpNet>,
 }
 
 impl Default for AccessConfig {
@@ -19,6 +21,11 @@ impl Default for AccessConfig {
             IpNet::new_assert([127, 0, 0, 0].into(), 8),
             IpNet::new_assert([0, 0, 0, 0, 0, 0, 0, 1].into(), 128),
         ];
-        AccessConfig { proxies: Vec::new(), refused: Vec::new(), unlimited: loopback.into() }
+        AccessConfig {
+            proxies: Vec::new(),
+            refused: Vec::new(),
+            unlimited: loopback.into(),
+            metrics: Vec::new(),
+        }
     }
 }

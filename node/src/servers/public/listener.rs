@@ -54,7 +54,7 @@ fn listener_limits(limits: ServiceLimits) -> ListenerLimits {
 }
 
 fn access_list(config: &AccessConfig) -> AccessList {
-    let AccessConfig { proxies, refused, unlimited } = config.clone();
+    let AccessConfig { proxies, refused, unlimited, metrics: _ } = config.clone();
     AccessList { proxies, refused, unlimited }
 }
 

@@ -13,7 +13,7 @@ use std::{
     net::IpAddr,
 };
 
-const ACCESS: &[&str] = &["proxies", "refused", "unlimited"];
+const ACCESS: &[&str] = &["proxies", "refused", "unlimited", "metrics"];
 
 pub(super) fn read(root: &Section<'_>) -> Result<AccessConfig, ConfigError> {
     let default = AccessConfig::default();
@@ -22,6 +22,7 @@ pub(super) fn read(root: &Section<'_>) -> Result<AccessConfig, ConfigError> {
         proxies: networks(&section, "proxies")?.unwrap_or(default.proxies),
         refused: networks(&section, "refused")?.unwrap_or(default.refused),
         unlimited: networks(&section, "unlimited")?.unwrap_or(default.unlimited),
+        metrics: networks(&section, "metrics")?.unwrap_or(default.metrics),
     })
 }
 
@@ -43,6 +44,7 @@ pub(super) fn write(f: &mut Formatter<'_>, access: &AccessConfig) -> fmt::Result
         ("proxies", &access.proxies, &default.proxies, "their PROXY header names the client"),
         ("refused", &access.refused, &default.refused, "may not connect"),
         ("unlimited", &access.unlimited, &default.unlimited, "may send any number of queries"),
+        ("metrics", &access.metrics, &default.metrics, "get all metrics, as loopback does"),
     ];
     let mut differing = lines_that_differ(&lists).peekable();
     if differing.peek().is_some() {
