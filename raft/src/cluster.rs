@@ -473,6 +473,22 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
         self.inner.node.purge_log(keep_bytes, Some(backup)).await
     }
 
+    /// Purges the entries up to `last`, as far as possible now. Call it until the status shows that.
+    ///
+    /// # Errors
+    /// As [`Cluster::purge_log`].
+    pub async fn purge_log_through(&self, last: u64) -> io::Result<()> {
+        self.inner.node.purge_log_through(last).await
+    }
+
+    /// The index of the last applied command that is older than `time`, unless it was purged. It may block.
+    ///
+    /// # Errors
+    /// The log can't be read.
+    pub fn last_command_before(&self, time: registry::Timestamp) -> io::Result<Option<u64>> {
+        self.inner.node.last_command_before(time)
+    }
+
     /// Serves linearizable reads until the node is gone. Without it no such read is answered. Run it on the readers'
     /// runtime, because waking a reader from another runtime is slow. A second call does nothing.
     pub fn serve_reads(&self) -> impl Future<Output = ()> + Send + use<C, N> {

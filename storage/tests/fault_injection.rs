@@ -121,6 +121,27 @@ fn purge_is_atomic() {
 }
 
 #[test]
+fn a_wipe_changes_no_entry() {
+    for segment_bytes in SEGMENTS {
+        at_every_step(|n, tear| {
+            let disk = SimDisk::new();
+            let log = sample_log(&disk, segment_bytes);
+            log.purge(3, bytes("purged"), Box::new(|r| r.unwrap()));
+            log.flush().unwrap();
+            let before = summary(&log);
+
+            disk.fail_steps_after(n);
+            let wipe = || log.wipe_freed().is_ok() && log.wipe_purged().is_ok() && log.flush().is_ok();
+            let ended = wipe() && wipe();
+            lose_power(&disk, tear);
+            drop(log);
+            assert_eq!(summary(&open_log(&disk, segment_bytes)), before, "step {n}, {tear:?}");
+            ended
+        });
+    }
+}
+
+#[test]
 fn an_interrupted_creation_of_a_log_can_be_repeated() {
     at_every_step(|n, tear| {
         let disk = SimDisk::new();

@@ -1,8 +1,9 @@
 //! Lists the backups of a cluster. The archived log has far more files, so it is listed only where it is read.
 
 use crate::{
-    BackupError, BackupLocation, BackupManifest, CatalogCache, HistoryPoint,
+    BackupError, BackupLocation, BackupManifest, CatalogCache, ClusterMarker, HistoryPoint,
     history::{History, Survey},
+    log_archive,
     manifest::{self, LEGACY_STATES, STATES},
     read_state,
 };
@@ -117,6 +118,20 @@ impl BackupCatalog {
         let Some(newest) = self.backups.pop() else { return };
         self.damaged.retain(|damage| damaged_index(damage) > Some(newest.index));
         self.backups = vec![newest];
+    }
+
+    /// The last entry that both the newest backup and the archived log have; 0 if there is none.
+    ///
+    /// # Errors
+    /// The location can't be read.
+    pub async fn covered_end(&self) -> Result<u64, BackupError> {
+        let Some(newest) = self.backups.last() else { return Ok(0) };
+        // Without the marker, these files may be below a mount that is absent, and vanish when it comes.
+        if !ClusterMarker::exists(&self.location).await? {
+            return Ok(0);
+        }
+        let archived = log_archive::last_command(self, newest.index).await?;
+        Ok(archived.map_or(0, |(index, _)| index.min(newest.index)))
     }
 
     /// The last entry of each backup whose manifest is damaged.

@@ -1,20 +1,27 @@
 //! Purges old entries from the log. Every node does this for its own log. A voter also keeps what follows the newest
 //! backup that it can see, so that it can rebuild its state without a peer.
+//!
+//! Entries have personal data, so they also go after `keep_days`, however short the log is. A voter first makes sure
+//! that a backup and the archive have them.
 
 use super::Jobs;
-use crate::{consensus::RaftNode, local_log};
+use crate::{confirmed_time, consensus::RaftNode, local_log};
 use backup::{
     BackupCatalog, BackupError, BackupLocation, BackupManifest, CatalogCache, HistoryPoint, LocalLog,
 };
-use config::{ClusterFile, ConfiguredRole, NodeBundle};
+use config::{BackupConfig, ClusterFile, ConfiguredRole, NodeBundle};
 use job::JobSpec;
 use raft::BackupRetention;
+use registry::{
+    Timestamp,
+    types::time::{day_of, day_start},
+};
 use std::{
     io,
     sync::Arc,
     time::{Duration, Instant},
 };
-use tokio::time::timeout;
+use tokio::{task::spawn_blocking, time::timeout};
 
 const NAME: &str = "log-purge";
 const SPEC: JobSpec = JobSpec { every: Duration::from_secs(2), ..JobSpec::DEFAULT };
@@ -31,8 +38,20 @@ const LIST_TIMEOUT: Duration = Duration::from_secs(20);
 /// How much log a node keeps.
 pub(super) struct LogRetention {
     keep_bytes: u64,
-    /// `None` unless this is a voter with backups.
+    keep_days: u32,
+    /// By `cluster.toml`. A standby that was promoted is a voter too.
+    is_configured_voter: bool,
+    /// `None` without backups.
     backups: Option<NewestBackup>,
+    expiry: Option<Expiry>,
+}
+
+/// What is too old to keep. It changes once a day.
+#[derive(Clone, Copy)]
+struct Expiry {
+    before: Timestamp,
+    /// The last entry from before that time; 0 for none.
+    index: u64,
 }
 
 struct NewestBackup {
@@ -44,21 +63,49 @@ struct NewestBackup {
     point: HistoryPoint,
     log: Arc<dyn LocalLog>,
     next_listing: Instant,
+    /// The last expired entry that was found in both a backup and the archive.
+    covered: u64,
+    next_cover_check: Instant,
 }
 
 impl LogRetention {
     pub(super) fn new(file: &ClusterFile, bundle: &NodeBundle, cluster: &RaftNode) -> LogRetention {
-        let location =
-            file.backup_location().filter(|_| file.nodes[&bundle.node].role == ConfiguredRole::Voter);
-        let backups = location.map(|location| NewestBackup {
+        let backups = file.backup_location().map(|location| NewestBackup {
             location,
             cluster_id: bundle.cluster_id().to_owned(),
             catalogs: CatalogCache::default(),
             point: HistoryPoint::default(),
             log: local_log::of_running(cluster, file),
             next_listing: Instant::now(),
+            covered: 0,
+            next_cover_check: Instant::now(),
         });
-        LogRetention { keep_bytes: u64::from(file.log_keep_mib) << 20, backups }
+        LogRetention {
+            keep_bytes: u64::from(file.log_keep_mib) << 20,
+            keep_days: file
+                .backup
+                .as_ref()
+                .map_or(BackupConfig::DEFAULT_KEEP_DAYS, |backup| backup.keep_days),
+            is_configured_voter: file.nodes[&bundle.node].role == ConfiguredRole::Voter,
+            backups,
+            expiry: None,
+        }
+    }
+
+    fn is_voter(&self, cluster: &RaftNode) -> bool {
+        self.is_configured_voter || cluster.voters().contains(&cluster.id())
+    }
+
+    /// The last entry that is older than `keep_days`; 0 for none.
+    async fn expired_end(&mut self, cluster: &RaftNode) -> io::Result<u64> {
+        let before = day_start(day_of(confirmed_time::now(cluster)) - i64::from(self.keep_days));
+        if let Some(known) = self.expiry.filter(|known| known.before == before) {
+            return Ok(known.index);
+        }
+        let cluster = cluster.clone();
+        let index = spawn_blocking(move || cluster.last_command_before(before)).await??.unwrap_or(0);
+        self.expiry = Some(Expiry { before, index });
+        Ok(index)
     }
 }
 
@@ -87,6 +134,28 @@ impl NewestBackup {
         self.next_listing =
             Instant::now() + if self.point.index == 0 { FIRST_LIST_INTERVAL } else { LIST_INTERVAL };
     }
+
+    /// The last entry up to `expired` that the backups no longer need from this node.
+    async fn covered_end(&mut self, expired: u64) -> u64 {
+        if self.covered >= expired || Instant::now() < self.next_cover_check {
+            return self.covered.min(expired);
+        }
+        let check = async {
+            let mut catalog = self.list().await?;
+            catalog.end_with_own(&self.log, Some(self.point)).await?;
+            catalog.covered_end().await
+        };
+        let checked = timeout(LIST_TIMEOUT, Box::pin(check)).await;
+        match checked {
+            // Later entries are checked again when they expire, because the location may lose its files.
+            Ok(Ok(covered)) => self.covered = covered.min(expired),
+            failed => tracing::debug!(?failed, "the end of the backups is unknown, so the log is kept"),
+        }
+        if self.covered < expired {
+            self.next_cover_check = Instant::now() + LIST_INTERVAL;
+        }
+        self.covered
+    }
 }
 
 impl Jobs {
@@ -100,10 +169,38 @@ impl Jobs {
     }
 
     async fn purge_once(&self, retention: &mut LogRetention) -> io::Result<()> {
+        self.purge_by_size(retention).await?;
+        self.purge_by_age(retention).await
+    }
+
+    async fn purge_by_age(&self, retention: &mut LogRetention) -> io::Result<()> {
+        let purged = self.cluster.status().purged;
+        let expired = retention.expired_end(&self.cluster).await?;
+        if expired <= purged {
+            return Ok(());
+        }
+
+        let is_voter = retention.is_voter(&self.cluster);
+        let last = match &mut retention.backups {
+            Some(newest) if is_voter => newest.covered_end(expired).await,
+            // With neither a backup nor another voter, only the whole log can repair a damaged state.
+            None if is_voter && self.cluster.voters().len() < 2 => return Ok(()),
+            // Only voters archive the log, and each keeps it for that.
+            _ => expired,
+        };
+        if last > purged {
+            self.cluster.purge_log_through(last).await?;
+        }
+        Ok(())
+    }
+
+    async fn purge_by_size(&self, retention: &mut LogRetention) -> io::Result<()> {
         let keep_bytes = retention.keep_bytes;
         // On a full disk, room for writes matters more than a rebuild.
-        let Some(newest) = retention.backups.as_mut().filter(|_| !self.cluster.disk_is_full()) else {
-            return self.cluster.purge_log(keep_bytes).await;
+        let keeps_more = retention.is_voter(&self.cluster) && !self.cluster.disk_is_full();
+        let newest = match &mut retention.backups {
+            Some(newest) if keeps_more => newest,
+            _ => return self.cluster.purge_log(keep_bytes).await,
         };
 
         let max_bytes = (BACKUP_FACTOR * keep_bytes).max(BACKUP_BYTES_MIN);

@@ -3,10 +3,17 @@
 //! A purge never goes past the flushed state or the snapshot's metadata. On the leader it also keeps the log behind
 //! every snapshot transfer of the last hour whose receiver has not caught up. Every node purges its own log.
 //! A voter also keeps what follows the newest backup, so that it can rebuild its state without a peer.
+//! The node's job decides which entries are too old to keep, however short the log is.
 
-use crate::{log::store::purged, network::Network, shared_node_state::Node, type_config::TypeConfig};
+use crate::{
+    log::store::{entry_at, purged},
+    network::Network,
+    shared_node_state::Node,
+    type_config::{Payload, TypeConfig},
+};
 use openraft::{async_runtime::WatchReceiver, type_config::TypeConfigExt};
-use std::{collections::BTreeMap, io, sync::atomic::Ordering};
+use registry::Timestamp;
+use std::{collections::BTreeMap, io, ops::Range, sync::atomic::Ordering};
 use storage::Log;
 
 /// How many entries are read to estimate their size.
@@ -49,6 +56,35 @@ impl<C: TypeConfig, N: Network> Node<C, N> {
         Ok(allowed < wanted)
     }
 
+    /// Purges the entries up to `last`, as far as possible now.
+    pub(crate) async fn purge_log_through(&self, last: u64) -> io::Result<()> {
+        // A registry without writes flushes only for a snapshot.
+        if self.store.flushed_index() < last {
+            return self.raft.trigger().snapshot().await.map_err(|e| io::Error::other(format!("{e}")));
+        }
+        let Some(stored) = LogSize::estimate(&self.log)? else { return Ok(()) };
+        self.purge_up_to(last, &stored).await
+    }
+
+    /// The last applied command that is older than `time`, unless it was purged.
+    pub(crate) fn last_command_before(&self, time: Timestamp) -> io::Result<Option<u64>> {
+        let mut unknown = purged(&self.log)?.map_or(0, |id| id.index + 1)..self.store.applied() + 1;
+        let mut found = None;
+        // The search begins with the first entry. Mostly that is young enough, and no other segment has to be read.
+        let mut probe = unknown.start;
+        while !unknown.is_empty() {
+            match first_command(&self.log, probe..unknown.end)? {
+                Some((index, at)) if at < time => {
+                    found = Some(index);
+                    unknown.start = index + 1;
+                }
+                _ => unknown.end = probe,
+            }
+            probe = unknown.start.midpoint(unknown.end);
+        }
+        Ok(found)
+    }
+
     async fn purge_up_to(&self, last: u64, stored: &LogSize) -> io::Result<()> {
         // Entries that are not in the state file yet are needed after a restart.
         let purge_target = last.min(self.store.flushed_index());
@@ -84,6 +120,16 @@ impl<C: TypeConfig, N: Network> Node<C, N> {
             .map(|all| all.iter().map(|(id, at)| (*id, at.as_ref().map_or(0, |id| id.index))).collect());
         (m.snapshot.as_ref().map(|id| id.index), matched)
     }
+}
+
+/// The index and the time of the first command in `range`. The entries of consensus have no time.
+fn first_command(log: &Log, range: Range<u64>) -> io::Result<Option<(u64, Timestamp)>> {
+    for index in range {
+        if let Some(Payload::Normal(command)) = entry_at(log, index)?.map(|entry| entry.payload) {
+            return Ok(Some((index, command.at)));
+        }
+    }
+    Ok(None)
 }
 
 impl LogSize {

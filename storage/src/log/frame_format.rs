@@ -160,7 +160,7 @@ pub(super) fn read(slot: &SegmentFile, location: FrameLocation) -> Result<Option
     let bytes = (header.ops + header.items) as u64;
     let body_from = location.offset + HEADER as u64;
 
-    // Segment files are reused, so a frame with a valid checksum may be left from an earlier segment.
+    // Earlier versions reused files without wiping them, so a frame with a valid checksum may be left from an earlier segment.
     if header.location != location || bytes > size - body_from {
         return Ok(None);
     }

@@ -35,6 +35,8 @@ pub(super) enum WriteJob {
         v: Arc<[u8]>,
         done: Option<WriteCallback>,
     },
+    /// Ends the current segment, although it is not full.
+    NewSegment,
 }
 
 impl WriteJob {
@@ -44,6 +46,7 @@ impl WriteJob {
             | WriteJob::Truncate { done, .. }
             | WriteJob::Purge { done, .. } => Some(done),
             WriteJob::Meta { done, .. } => done,
+            WriteJob::NewSegment => None,
         }
     }
 
@@ -57,7 +60,7 @@ impl WriteJob {
                 WriteJob::Append { entries, .. } => entries.iter().map(|(_, b)| b.len() + JOB_OVERHEAD).sum(),
                 WriteJob::Purge { id, .. } => id.len(),
                 WriteJob::Meta { v, .. } => v.len(),
-                WriteJob::Truncate { .. } => 0,
+                WriteJob::Truncate { .. } | WriteJob::NewSegment => 0,
             }
     }
 }
@@ -189,6 +192,7 @@ impl LogState {
                 self.meta.insert(*key, v.clone());
                 self.drop_superseded(*key, &job);
             }
+            WriteJob::NewSegment => {}
         }
 
         self.durable_jobs += usize::from(job.is_durable());

@@ -11,6 +11,7 @@ mod in_memory_state;
 mod recover_on_open;
 mod segment;
 mod segment_directory;
+mod wipe;
 mod write_ahead_file;
 mod writer_thread;
 
@@ -108,13 +109,15 @@ impl LocatedEntries {
     }
 }
 
-/// One node's log. Shared as `Arc<Log>`. All methods return at once, except `write_step`, `flush` and reads of old
-/// entries.
+/// One node's log. Shared as `Arc<Log>`. All methods return at once, except `write_step`, `flush`, wipes and reads of
+/// old entries.
 pub struct Log {
     state: Mutex<LogState>,
     work: Condvar,
     /// Readers look up their positions in it while they hold the lock on `state`.
     file: LogFile,
+    /// The entries before this index are wiped. Locked during a wipe.
+    wiped_before: Mutex<u64>,
     options: LogOptions,
 }
 
@@ -135,7 +138,7 @@ impl Log {
     pub fn open_with(disk: Arc<dyn Disk>, options: LogOptions) -> Result<Log, StorageError> {
         let (file, found) = LogFile::open(disk, &options)?;
         let state = LogState::new(found);
-        Ok(Log { state: Mutex::new(state), work: Condvar::new(), file, options })
+        Ok(Log { state: Mutex::new(state), work: Condvar::new(), file, wiped_before: Mutex::new(0), options })
     }
 
     /// The existing entries in `r`, in order. Appended entries are readable before they are durable.

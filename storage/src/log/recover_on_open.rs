@@ -104,7 +104,7 @@ fn create_empty(dir: &LogDirectory, mut spare: Vec<SegmentFile>) -> Result<Recov
 
     let slot = match spare.pop() {
         Some(slot) => slot,
-        None => dir.create_file(&[])?,
+        None => dir.create_file()?,
     };
     let segment = Segment::new(slot, 1);
     let ops = [Op::SegmentStart(SegmentStart { previous: None, metadata: LogMetadata::default() })];

@@ -19,6 +19,8 @@ use std::{
 };
 
 const PREFIX: &str = "log-";
+/// The copy of a segment, until it replaces the original.
+const COPY: &str = "segment-copy";
 /// Writes end at page boundaries. Otherwise the system would have to read the rest of the page from the disk first.
 const PAGE: u64 = 4096;
 /// Files grow by this many zero bytes at a time, before data is written there.
@@ -46,6 +48,16 @@ impl SegmentFile {
             }
             _ => self.failed("read", &e),
         })
+    }
+
+    /// Writes bytes and syncs them. Fails if the disk is full.
+    pub(super) fn write_without_waiting(&self, offset: u64, bytes: &[u8]) -> Result<(), StorageError> {
+        self.file
+            .write(offset, bytes)
+            .and_then(|()| self.file.sync())
+            .map_err(|e| self.failed("write", &e))?;
+        self.size.fetch_max(offset + bytes.len() as u64, Ordering::Relaxed);
+        Ok(())
     }
 
     fn failed(&self, action: &str, e: &io::Error) -> StorageError {
@@ -91,11 +103,31 @@ impl LogDirectory {
         names.into_iter().filter(|name| is_log_file(name)).map(|name| self.open(name)).collect()
     }
 
-    /// Creates a file whose name is not in `used`. It is durable after [`LogDirectory::sync_dir`].
-    pub(super) fn create_file(&self, used: &[String]) -> Result<SegmentFile, StorageError> {
+    /// Creates a file with a new name. It is durable after [`LogDirectory::sync_dir`].
+    pub(super) fn create_file(&self) -> Result<SegmentFile, StorageError> {
+        let used = self.disk.list().map_err(|e| failed(&e))?;
         let names = (0..=used.len()).map(|n| format!("{PREFIX}{n:03}"));
         let name = names.filter(|name| !used.contains(name)).min().unwrap_or_default();
         self.open(name)
+    }
+
+    /// Creates the file for a copy of `original`, unless that would fill the disk.
+    pub(super) fn create_copy(&self, original: &SegmentFile) -> Result<SegmentFile, StorageError> {
+        if matches!(self.disk.has_room_for_copy(&original.name), Ok(false)) {
+            return Err(original.failed("copy", &io::ErrorKind::StorageFull.into()));
+        }
+        let file = self.disk.open(COPY).map_err(|e| failed(&e))?;
+        Ok(SegmentFile { name: COPY.to_owned(), file, size: AtomicU64::new(0) })
+    }
+
+    pub(super) fn remove_copy(&self) -> Result<(), StorageError> {
+        if self.has(COPY)? { self.remove(COPY) } else { Ok(()) }
+    }
+
+    /// Replaces the file `name`. Those who are reading that one can continue.
+    pub(super) fn rename(&self, file: SegmentFile, name: &str) -> Result<SegmentFile, StorageError> {
+        self.disk.rename(&file.name, name).map_err(|e| failed(&e))?;
+        Ok(SegmentFile { name: name.to_owned(), ..file })
     }
 
     /// Opens or creates a file. Waits while the disk is full.

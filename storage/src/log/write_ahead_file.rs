@@ -1,8 +1,8 @@
 //! The log's files: a write-ahead log in segments. Each write appends one frame and is synced before it is
 //! acknowledged.
 //!
-//! A segment begins with everything needed from earlier ones, so a purge can free whole segments. They are overwritten
-//! instead of deleted, because a sync is faster if the file's size doesn't change.
+//! A segment begins with everything needed from earlier ones, so a purge can free whole segments. They are wiped and
+//! reused instead of deleted, because a sync is faster if the file's size doesn't change.
 //!
 //! After a power failure, only the last write of the last segment can be incomplete, and it was never acknowledged. If
 //! valid data follows damaged data, acknowledged data is lost, and the log refuses to open. It also refuses
@@ -40,7 +40,7 @@ pub(super) struct LogContents {
 }
 
 pub(super) struct LogFile {
-    dir: LogDirectory,
+    pub(super) dir: LogDirectory,
     pub(super) durable_end: Option<DurableEnd>,
     writer: Mutex<WriterState>,
     /// Never locked during disk access.
@@ -52,8 +52,18 @@ struct WriterState {
     /// Where the next frame begins.
     offset: u64,
     metadata: LogMetadata,
+    /// Files that still have purged entries.
+    freed: Vec<SegmentFile>,
+    /// Files that are wiped.
     spare: Vec<SegmentFile>,
     buffer: Vec<u8>,
+}
+
+/// The oldest segment that has an entry which is not purged, or else the last one.
+pub(super) struct OldestSegment {
+    pub(super) segment: Arc<Segment>,
+    /// Its length. `None` while writes go to it.
+    pub(super) full_bytes: Option<u64>,
 }
 
 /// Which segment has which entries.
@@ -100,7 +110,8 @@ impl LogFile {
             entries: index.readable(metadata.keep_from()),
             meta: metadata.meta.clone(),
         };
-        let writer = Mutex::new(WriterState { offset, metadata, spare, buffer: Vec::new() });
+        let writer =
+            Mutex::new(WriterState { offset, metadata, freed: spare, spare: Vec::new(), buffer: Vec::new() });
         Ok((LogFile { dir, durable_end, writer, index: Mutex::new(index) }, found))
     }
 
@@ -127,30 +138,70 @@ impl LogFile {
 
     /// Prepares the segment that follows the full one, and its first operation.
     fn next_segment(&self, writer: &mut WriterState) -> Result<(Arc<Segment>, SegmentStart), StorageError> {
-        let (begin, number, names) = {
+        let (begin, number) = {
             let mut index = self.index.lock();
             let previous = index.positions.summary(writer.offset);
             index.current_mut().bytes = writer.offset;
             let begin = SegmentStart { previous: Some(previous), metadata: writer.metadata.clone() };
-            let names: Vec<String> =
-                index.segments.iter().map(|indexed| indexed.segment.file.name.clone()).collect();
-            (begin, index.current().segment.number + 1, names)
+            (begin, index.current().segment.number + 1)
         };
         let segment_file = match writer.spare.pop() {
             Some(segment_file) => segment_file,
-            None => self.dir.create_file(&names)?,
+            None => {
+                // No write waits for a wipe. On a full disk, the new file needs the room of one that isn't wiped yet.
+                if let Some(freed) = writer.freed.pop() {
+                    self.dir.remove(&freed.name)?;
+                }
+                self.dir.create_file()?
+            }
         };
         Ok((Arc::new(Segment::new(segment_file, number)), begin))
     }
 
     /// Keeps a segment for reuse if nobody is reading it. Otherwise deletes its file, which lasts until its readers are
     /// done.
-    fn recycle(&self, segment: Arc<Segment>, spare: &mut Vec<SegmentFile>) -> Result<(), StorageError> {
+    fn recycle(&self, segment: Arc<Segment>, writer: &mut WriterState) -> Result<(), StorageError> {
+        let is_wanted = writer.freed.len() + writer.spare.len() < SPARE_SEGMENTS_MAX;
         let name = segment.file.name.clone();
         match Arc::into_inner(segment) {
-            Some(segment) if spare.len() < SPARE_SEGMENTS_MAX => spare.push(segment.file),
+            Some(segment) if is_wanted => writer.freed.push(segment.file),
             _ => self.dir.remove(&name)?,
         }
+        Ok(())
+    }
+
+    pub(super) fn take_freed(&self) -> Option<SegmentFile> {
+        self.writer.lock().freed.pop()
+    }
+
+    pub(super) fn add_spare(&self, wiped: SegmentFile) {
+        self.writer.lock().spare.push(wiped);
+    }
+
+    /// The first entry that no durable purge has removed.
+    pub(super) fn keep_from(&self) -> u64 {
+        self.writer.lock().metadata.keep_from()
+    }
+
+    pub(super) fn oldest_needed(&self, keep_from: u64) -> OldestSegment {
+        let index = self.index.lock();
+        // After a start, segments without a needed entry stay in the index until the first write.
+        match index.segments.range(..index.segments.len() - 1).find(|indexed| indexed.live.end > keep_from) {
+            Some(full) => OldestSegment { segment: full.segment.clone(), full_bytes: Some(full.bytes) },
+            None => OldestSegment { segment: index.current().segment.clone(), full_bytes: None },
+        }
+    }
+
+    /// Puts `copy` in the place of a full segment's file, unless that segment was freed meanwhile.
+    pub(super) fn replace(&self, old: &Arc<Segment>, copy: SegmentFile) -> Result<(), StorageError> {
+        // Otherwise the writer could free the segment, and give its name to a new one.
+        let _writer = self.writer.lock();
+        let position =
+            self.index.lock().segments.iter().position(|indexed| Arc::ptr_eq(&indexed.segment, old));
+        let Some(position) = position else { return Ok(()) };
+
+        let file = self.dir.rename(copy, &old.file.name)?;
+        self.index.lock().segments[position].segment = Arc::new(Segment::new(file, old.number));
         Ok(())
     }
 
@@ -174,7 +225,8 @@ impl WriteGuard<'_> {
 
         let current = file.index.lock().current().segment.clone();
         let current_bytes = writer.offset;
-        let new_segment = if current_bytes >= file.dir.segment_bytes {
+        let must_end = batch.iter().any(|job| matches!(job, WriteJob::NewSegment));
+        let new_segment = if must_end || current_bytes >= file.dir.segment_bytes {
             let (segment, start) = file.next_segment(writer)?;
             ops.insert(0, Op::SegmentStart(start));
             writer.offset = 0;
@@ -224,7 +276,7 @@ impl WriteGuard<'_> {
         // among them, and would look like a reader's handle.
         drop(current);
         for segment in freed {
-            file.recycle(segment, &mut writer.spare)?;
+            file.recycle(segment, writer)?;
         }
 
         let last_purged = keep_from.checked_sub(1);
@@ -232,7 +284,7 @@ impl WriteGuard<'_> {
     }
 }
 
-/// What a frame records of a job. `None` for an append without entries.
+/// What a frame records of a job. `None` if it changes neither entries nor metadata.
 fn op(job: &WriteJob) -> Option<Op> {
     match job {
         WriteJob::Append { entries, .. } => {
@@ -242,6 +294,7 @@ fn op(job: &WriteJob) -> Option<Op> {
         WriteJob::Truncate { last, .. } => Some(Op::Truncate { last: *last }),
         WriteJob::Purge { upto, id, .. } => Some(Op::Purge { upto: *upto, id: id.clone() }),
         WriteJob::Meta { key, v, .. } => Some(Op::Meta { key: *key, value: v.clone() }),
+        WriteJob::NewSegment => None,
     }
 }
 

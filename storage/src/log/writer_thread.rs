@@ -1,26 +1,37 @@
-//! The writer's thread for production. A simulation calls `write_step` itself.
+//! The threads that write and wipe the log in production. A simulation calls `write_step` itself.
 
 use super::Log;
 use crate::StorageError;
 use std::{
     io,
     panic::{AssertUnwindSafe, catch_unwind},
-    sync::Arc,
+    sync::{
+        Arc,
+        mpsc::{self, RecvTimeoutError},
+    },
     thread::JoinHandle,
-    time::Duration,
+    time::{Duration, Instant},
 };
 
 /// How long the thread sleeps before it looks for work by itself. New work and a stop wake it earlier.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(1);
+/// How often the second thread looks for something to wipe.
+const WIPE_INTERVAL: Duration = Duration::from_secs(1);
+/// The average rate at which it may copy segments. A busy log is purged all the time, and each purge would cost a copy.
+const COPY_BYTES_PER_S: u64 = 16 << 10;
+/// The pause after a copy has failed.
+const COPY_RETRY: Duration = Duration::from_secs(600);
 
-/// Runs `write_step` in a thread until it is stopped or dropped.
+/// Runs `write_step` in one thread and the wipes in another, until it is stopped or dropped.
 pub struct LogWriter {
     log: Arc<Log>,
-    thread: Option<JoinHandle<()>>,
+    threads: Vec<JoinHandle<()>>,
+    /// The wipes end when it is dropped.
+    keeps_wiping: Option<mpsc::Sender<()>>,
 }
 
 impl Log {
-    /// Starts the writer's thread. Only one per log.
+    /// Starts the threads. Only one writer per log.
     ///
     /// # Errors
     /// If the system can't create a thread.
@@ -31,7 +42,35 @@ impl Log {
 
         let log = self.clone();
         let thread = std::thread::Builder::new().name("log-writer".to_owned()).spawn(move || log.run())?;
-        Ok(LogWriter { log: self.clone(), thread: Some(thread) })
+        let (keeps_wiping, stop) = mpsc::channel();
+        let mut writer =
+            LogWriter { log: self.clone(), threads: vec![thread], keeps_wiping: Some(keeps_wiping) };
+
+        let log = self.clone();
+        let wiper = std::thread::Builder::new().name("log-wiper".to_owned());
+        writer.threads.push(wiper.spawn(move || log.wipe_until_stopped(&stop))?);
+        Ok(writer)
+    }
+
+    fn wipe_until_stopped(&self, stop: &mpsc::Receiver<()>) {
+        let mut next_copy = Instant::now();
+        while stop.recv_timeout(WIPE_INTERVAL) == Err(RecvTimeoutError::Timeout) {
+            if let Err(error) = self.wipe_freed() {
+                tracing::warn!(%error, "a freed file of the log could not be wiped");
+            }
+            if Instant::now() < next_copy {
+                continue;
+            }
+
+            let pause = match self.wipe_purged() {
+                Ok(copied) => Duration::from_secs(copied / COPY_BYTES_PER_S),
+                Err(error) => {
+                    tracing::warn!(%error, "purged entries of the log could not be wiped");
+                    COPY_RETRY
+                }
+            };
+            next_copy = Instant::now() + pause;
+        }
     }
 
     /// Marks the log as failed if a callback panics. Otherwise the log would accept writes and never answer.
@@ -59,7 +98,7 @@ impl Log {
 }
 
 impl LogWriter {
-    /// Stops the thread and writes what is still queued.
+    /// Stops the threads and writes what is still queued.
     ///
     /// # Errors
     /// The failure of this or an earlier write.
@@ -76,8 +115,9 @@ impl LogWriter {
         self.log.options.space.give_up();
         self.log.work.notify_all();
 
-        if let Some(thread) = self.thread.take() {
-            // A panic there has already become a failure of the log.
+        self.keeps_wiping = None;
+        for thread in self.threads.drain(..) {
+            // A panic of the writer has already become a failure of the log.
             let _ = thread.join();
         }
     }

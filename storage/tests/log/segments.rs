@@ -31,6 +31,7 @@ fn purged_segments_are_reused() {
     assert!(full.len() > 10, "{full:?}");
     log.purge(189, bytes("p"), ignore());
     write_all(&log);
+    log.wipe_freed().unwrap();
     let kept = disk.list().unwrap();
     assert!(kept.len() < full.len() / 2 && kept.iter().all(|name| full.contains(name)), "{kept:?}");
     write_each(&log, 200..220);
@@ -40,6 +41,78 @@ fn purged_segments_are_reused() {
     let log = segments(&disk, 8 << 10);
     assert_eq!(numbers(&log, 0..999), (190..220).collect::<Vec<_>>());
     assert_eq!(log.bounds().unwrap().0, Some(bytes("p")));
+}
+
+#[test]
+fn a_new_segment_takes_the_room_of_a_freed_one_that_is_not_wiped_yet() {
+    let disk = SimDisk::new();
+    let log = segments(&disk, 8 << 10);
+    write_each(&log, 0..200);
+    log.purge(189, bytes("p"), ignore());
+    write_all(&log);
+    let files = disk.list().unwrap().len();
+    write_each(&log, 200..220);
+    assert_eq!(disk.list().unwrap().len(), files);
+    disk.crash();
+    assert_eq!(numbers(&segments(&disk, 8 << 10), 0..999), (190..220).collect::<Vec<_>>());
+}
+
+/// Which of the entries up to `end` are somewhere in the files. The log must be closed.
+fn stored(disk: &SimDisk, end: u64) -> Vec<u64> {
+    let mut all = String::new();
+    for name in disk.list().unwrap() {
+        let file = disk.open(&name).unwrap();
+        let mut content = vec![0; usize::try_from(file.size().unwrap()).unwrap()];
+        file.read(0, &mut content).unwrap();
+        all += &String::from_utf8_lossy(&content);
+    }
+    (0..end).filter(|i| all.contains(&format!("{i:0400}"))).collect()
+}
+
+#[test]
+fn no_file_keeps_a_purged_entry() {
+    // The purge ends in the only segment, in a full one, and at the end of the log.
+    for (segment_bytes, upto) in [(1 << 20, 29), (8 << 10, 34), (8 << 10, 59)] {
+        for is_restarted in [false, true] {
+            let disk = SimDisk::new();
+            let mut log = segments(&disk, segment_bytes);
+            write_each(&log, 0..60);
+            log.purge(upto, bytes("p"), ignore());
+            write_all(&log);
+            if is_restarted {
+                drop(log);
+                assert!(stored(&disk, 60).contains(&upto));
+                log = segments(&disk, segment_bytes);
+            }
+
+            for _ in 0..2 {
+                log.wipe_purged().unwrap();
+                write_each(&log, log.synced().map(|last| last + 1..last + 2).unwrap());
+                log.wipe_freed().unwrap();
+            }
+            let kept = Vec::from_iter(upto + 1..62);
+            assert_eq!(numbers(&log, 0..99), kept);
+
+            drop(log);
+            assert_eq!(stored(&disk, 62), kept, "{segment_bytes} {upto} {is_restarted}");
+            disk.crash();
+            let log = segments(&disk, segment_bytes);
+            assert_eq!(numbers(&log, 0..99), kept);
+            assert_eq!(log.wipe_purged().unwrap(), 0, "nothing is copied twice");
+        }
+    }
+}
+
+#[test]
+fn a_damaged_segment_is_not_replaced_by_a_shorter_copy() {
+    let disk = SimDisk::new();
+    write_each(&segments(&disk, 8 << 10), 0..20);
+    damage(&disk, "log-000", 10 * 512 + 100);
+    let log = segments(&disk, 8 << 10);
+    log.purge(2, bytes("p"), ignore());
+    write_all(&log);
+    assert!(log.wipe_purged().unwrap_err().to_string().contains("byte 5120"));
+    assert_eq!(disk.list().unwrap(), ["log-000", "log-001"]);
 }
 
 #[test]
@@ -60,6 +133,8 @@ fn a_reader_keeps_its_segment_during_a_purge() {
         next += 10;
         log.purge(next - 20, bytes("p"), ignore());
         write_all(&log);
+        log.wipe_freed().unwrap();
+        log.wipe_purged().unwrap();
     }
     reader.join().unwrap();
 }
@@ -262,25 +337,13 @@ fn a_copy_beside_the_log_is_reported_or_ignored() {
 #[test]
 fn old_frames_in_a_reused_segment_are_ignored() {
     let disk = SimDisk::new();
-    let purge = |log: &Log, upto| {
-        log.purge(upto, bytes("p"), ignore());
-        write_all(log);
-    };
-    // with frames of one sector, an old frame follows directly after the last new one
-    let log = segments(&disk, 16 << 10);
-    write_each(&log, 0..200);
-    purge(&log, 195);
-    drop(log);
-    for next in 200..400 {
-        let log = segments(&disk, 16 << 10);
-        write_each(&log, next..next + 1);
-        if next % 40 == 0 {
-            purge(&log, next - 5);
-        }
-        drop(log);
-        let (last, _) = segments(&disk, 16 << 10).bounds().unwrap().1.unwrap();
-        assert_eq!(last, next);
-    }
+    write_each(&segments(&disk, 8 << 10), 0..20);
+
+    // Earlier versions didn't wipe a file, so an old frame may follow directly after the five of the second segment.
+    let mut old_frames = [0; 4 * 512];
+    disk.open("log-000").unwrap().read(5 * 512, &mut old_frames).unwrap();
+    disk.open("log-001").unwrap().write(5 * 512, &old_frames).unwrap();
+    assert_eq!(numbers(&segments(&disk, 8 << 10), 0..99), Vec::from_iter(0..20));
 }
 
 #[test]

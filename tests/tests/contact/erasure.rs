@@ -130,3 +130,37 @@ fn after_erasure_no_key_opens_the_former_data() {
     assert_eq!(addresses(&readable(&registry)), ["bob-new", "eve"]);
     assert!(!registry.log().contains("person.example"));
 }
+
+fn log_has(registry: &TestCluster, node: u64, marker: &str) -> bool {
+    let all = files(&registry.data_dir.join(format!("node-{node}/main")));
+    let mut log = all.iter().filter(|path| path.file_name().unwrap().to_string_lossy().starts_with("log-"));
+    // A file may be deleted meanwhile.
+    log.any(|path| String::from_utf8_lossy(&fs::read(path).unwrap_or_default()).contains(marker))
+}
+
+#[test]
+fn old_entries_leave_the_files_of_the_log_but_on_a_voter_only_once_the_backups_have_them() {
+    let mut registry = TestCluster::start_with_fixed_clock_and_edges(1, 1, "2027-01-10T12:00:00Z");
+    assert!(registry.stop());
+    registry.configure("[repository]", "[backup]\nto = \"backup\"\nevery_h = 8760\n[repository]");
+    registry.restart(1, 1);
+    let create_host =
+        |name: &str| epp(&registry, "create", "host", &format!("<name>{name}.example.net</name>"));
+    admin(&registry, "backup create");
+    create_host("in-a-backup");
+    admin(&registry, "backup create");
+    create_host("in-no-backup");
+    admin(&registry, "clock advance 2d");
+    create_host("young");
+    for node in [1, 2] {
+        registry.wait_until("the node has the entries", || log_has(&registry, node, "young.example.net"));
+        assert!(log_has(&registry, node, "in-a-backup"));
+    }
+
+    admin(&registry, "clock advance 29d");
+    for node in [1, 2] {
+        registry.wait_until("the old entry is wiped", || !log_has(&registry, node, "in-a-backup"));
+        assert!(log_has(&registry, node, "young.example.net"));
+    }
+    assert!(log_has(&registry, 1, "in-no-backup") && !log_has(&registry, 2, "in-no-backup"));
+}

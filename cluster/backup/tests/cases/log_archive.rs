@@ -1,7 +1,7 @@
 //! The archived log: what is uploaded, what overlapping leaders leave, and what pruning keeps.
 
 use crate::{Harness, START, flipped};
-use backup::{ArchiveCheck, LogArchiver, prune, verify};
+use backup::{ArchiveCheck, ClusterMarker, LogArchiver, prune, verify};
 use raft::LoggedEntry;
 use registry::{Command, Timestamp};
 use std::{collections::BTreeMap, fs, path::PathBuf};
@@ -34,6 +34,26 @@ impl Harness {
             archive.append(&entries).await.unwrap();
         }
     }
+}
+
+#[tokio::test]
+async fn an_entry_is_covered_once_a_backup_and_the_archive_have_it() {
+    let mut harness = Harness::new();
+    let first = harness.back_up().await.index;
+    let mut archive = LogArchiver::begin(&harness.location(), 1, first + 1);
+    harness.work(2);
+    harness.step(&mut archive).await;
+    assert_eq!(harness.catalog().await.covered_end().await.unwrap(), 0, "the marker is missing");
+
+    let marker = ClusterMarker::new(&harness.registry.store().view(), &[]).unwrap();
+    marker.write(&harness.location()).await.unwrap();
+    assert_eq!(harness.catalog().await.covered_end().await.unwrap(), first);
+
+    harness.work(3);
+    harness.back_up().await;
+    assert_eq!(harness.catalog().await.covered_end().await.unwrap(), first + 2);
+    harness.step(&mut archive).await;
+    assert_eq!(harness.catalog().await.covered_end().await.unwrap(), first + 5);
 }
 
 #[tokio::test]

@@ -17,9 +17,16 @@ pub struct BackupConfig {
 }
 
 impl BackupConfig {
+    pub const DEFAULT_KEEP_DAYS: u32 = 30;
+
     /// Returns a schedule with the default times.
     pub fn to(location: &str) -> BackupConfig {
-        BackupConfig { to: location.to_owned(), every_h: 24, keep_days: 30, log_every_s: 5 }
+        BackupConfig {
+            to: location.to_owned(),
+            every_h: 24,
+            keep_days: BackupConfig::DEFAULT_KEEP_DAYS,
+            log_every_s: 5,
+        }
     }
 
     pub fn is_directory(&self) -> bool {
