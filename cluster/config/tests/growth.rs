@@ -1,7 +1,10 @@
 //! Tests the section that a further machine gets.
 
-use config::{ClusterFile, ConfiguredRole, NodeSection};
-use std::path::Path;
+use config::{
+    CertificateSource, ClusterFile, ConfiguredRole, NodeReplacement, NodeSection, PendingNode,
+    join::Invitation,
+};
+use std::{fs, path::Path, time::Duration};
 
 const HEAD: &str =
     "[cluster]\nname = 'example'\ndata_dir = 'data'\n[repository]\nname = 'main'\nroid_suffix = 'X'\n";
@@ -50,14 +53,73 @@ fn a_voter_gets_the_services_of_the_voter_that_has_most() {
 }
 
 #[test]
-fn an_edge_gets_the_public_services_and_https_only_with_a_certificate() {
+fn an_edge_gets_the_public_services_and_https_only_with_a_certificate_for_rdap_alone() {
     let common = "raft 192.0.2.3:7001, admin 192.0.2.3:7091, metrics 127.0.0.1:7090";
-    let plain = added(&format!("[node.1]\n{VOTER}"), ConfiguredRole::Edge, "192.0.2.3");
-    assert_eq!(listeners(&plain), format!("{common}, rdap 192.0.2.3:7080"));
+    let acme =
+        "acme_http = '192.0.2.1:80'\n[acme]\ndirectory = 'https://127.0.0.1:1/'\nagree_to_terms = true";
+    let edge =
+        |keys: &str| added(&format!("[node.1]\n{VOTER}{keys}\n{acme}"), ConfiguredRole::Edge, "192.0.2.3");
+    for keys in [
+        "",
+        CERTIFICATE,
+        &format!("{CERTIFICATE}rdap_certificate = 'other.crt'\nrdap_key = './tls.key'"),
+        "epp_acme = ['epp.example', 'rdap.example']",
+        "epp_acme = 'epp.example'\nrdap_acme = ['rdap.example', 'epp.example']",
+    ] {
+        let plain = edge(keys);
+        assert_eq!(
+            listeners(&plain),
+            format!("{common}, rdap 192.0.2.3:7080, acme_http 192.0.2.3:80"),
+            "{keys}"
+        );
+        assert_eq!(plain.https.rdap, None);
+    }
 
-    let secure = added(&format!("[node.1]\n{VOTER}{CERTIFICATE}"), ConfiguredRole::Edge, "192.0.2.3");
-    assert_eq!(listeners(&secure), format!("{common}, rdap_https [::]:443"));
-    assert_eq!(secure.https.rdap, Some(config::CertificateSource::Files("tls.crt".into(), "tls.key".into())));
+    let secure = edge(&format!("{CERTIFICATE}rdap_certificate = 'rdap.crt'\nrdap_key = 'rdap.key'"));
+    assert_eq!(listeners(&secure), format!("{common}, rdap_https [::]:443, acme_http 192.0.2.3:80"));
+    assert_eq!(secure.https.rdap, Some(CertificateSource::Files("rdap.crt".into(), "rdap.key".into())));
+}
+
+#[test]
+fn no_edge_is_set_up_with_a_key_or_a_name_of_epp_or_the_panel() {
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("cluster.toml");
+    let head = HEAD.replace(
+        "[repository]",
+        "epp_public_address = 'EPP.nic.example:700'\npanel_url = 'https://panel.example:7070/'\n[repository]",
+    );
+    let with_edge = |name: &str, key: &str| {
+        let own = rcgen::generate_simple_self_signed([name.to_owned()]).unwrap();
+        fs::write(dir.path().join("rdap.crt"), own.cert.pem()).unwrap();
+        let edge = "role = 'edge'\nraft = '192.0.2.2:1'\nadmin = '192.0.2.2:2'\nrdap_https = '192.0.2.2:443'";
+        let text = format!(
+            "{head}[node.1]\n{VOTER}{CERTIFICATE}[node.2]\n{edge}\nrdap_certificate = 'rdap.crt'\nrdap_key = '{key}'\n"
+        );
+        fs::write(&path, text).unwrap();
+        ClusterFile::load(&path).unwrap()
+    };
+    config::init(&with_edge("rdap.nic.example", "rdap.key")).unwrap();
+
+    for (name, key, reason) in [
+        ("rdap.nic.example", "tls.key", "is the private key of EPP"),
+        ("*.nic.example", "rdap.key", "covers epp.nic.example"),
+        ("panel.example", "rdap.key", "covers panel.example"),
+    ] {
+        let file = with_edge(name, key);
+        let mut further = file.nodes[&2].clone();
+        further.addresses.raft = "192.0.2.3:1".parse().unwrap();
+        further.addresses.admin = "192.0.2.3:2".parse().unwrap();
+        further.https.rdap_https = vec!["192.0.2.3:443".parse().unwrap()];
+        let listen = "127.0.0.1:1".parse().unwrap();
+        for error in [
+            config::init(&file).err().unwrap().to_string(),
+            PendingNode::prepare_section(&path, further, None).err().unwrap().to_string(),
+            NodeReplacement::prepare(&file, 2, None).err().unwrap().to_string(),
+            Invitation::open(&path, &[2], &listen, Duration::ZERO).err().unwrap().to_string(),
+        ] {
+            assert!(error.contains(reason), "{error}");
+        }
+    }
 }
 
 #[test]

@@ -169,10 +169,7 @@ fn authority_of(url: &str) -> Option<Authority> {
 /// The names of a node's RDAP service that neither EPP nor the control panel has: a certificate is valid on every port.
 fn rdap_only_names(file: &ClusterFile, node: u64) -> Vec<String> {
     let host = |url: Option<&str>| url.and_then(authority_of).map(|authority| authority.host().to_owned());
-    let mut others = Vec::from_iter(host(file.panel_url()));
-    for other in file.nodes.keys() {
-        others.extend([TlsService::Epp, TlsService::Panel].map(|it| acme_names(file, *other, it)).concat());
-    }
+    let others = file.login_hosts();
     let own = acme_names(file, node, TlsService::Rdap).into_iter();
     let own = own.chain(host(file.nodes[&node].addresses.rdap_url.as_deref()));
     own.filter(|name| !others.contains(name)).collect()

@@ -7,9 +7,10 @@ use crate::{
     jobs, start, translation_files,
 };
 use clap::Args;
-use config::{ClusterFile, InstalledService, NodeSection, PartitionsFile, environment};
+use config::{ClusterFile, InstalledService, NodeSection, PartitionsFile, environment, paths};
 use std::{
     collections::BTreeSet,
+    fs,
     io::{self, Write},
     net::UdpSocket,
     path::{Path, PathBuf},
@@ -118,6 +119,9 @@ pub fn problems(file: &ClusterFile, id: u64) -> Vec<FatalError> {
         found.extend(feed_header_problems(file));
         found.extend(check_webhook_ca(file).err());
         found.extend(check_backup_bucket(file).err());
+    } else {
+        found.extend(file.ensure_edge_certificate(id).err().map(FatalError::from));
+        found.extend(former_key_holders(file));
     }
 
     found.extend(address_problems(section));
@@ -134,6 +138,19 @@ fn check_bundle(file: &ClusterFile, id: u64) -> NodeResult {
         return Ok(());
     }
     start::ensure_bootstrap_address(file, &bundle)
+}
+
+/// A machine that becomes an edge may still have the directory of its time as a voter or standby.
+fn former_key_holders(file: &ClusterFile) -> Vec<FatalError> {
+    let is_listed = |dir: &Path| file.nodes.keys().any(|id| file.node_dir(*id) == dir);
+    let mut found = Vec::new();
+    for dir in fs::read_dir(file.data_dir()).into_iter().flatten().flatten().map(|entry| entry.path()) {
+        if dir.join(paths::KEYS).exists() && !is_listed(&dir) {
+            let reason = "has the keys of a former node, which an edge must not have; delete it, and that node's TLS keys";
+            found.push(FatalError::with_context(dir.display(), reason));
+        }
+    }
+    found
 }
 
 fn check_translations(file: &ClusterFile) -> NodeResult {

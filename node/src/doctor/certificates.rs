@@ -43,6 +43,18 @@ impl Observer {
         TlsService::ALL.into_iter().filter(is_ordered).map(|service| service.to_string()).collect()
     }
 
+    /// Why this node must not have its certificate, if it is an edge.
+    pub(super) async fn edge_certificate_problem(&self) -> Option<String> {
+        let id = self.jobs.cluster.id();
+        let path = match self.source(TlsService::Rdap)? {
+            CertificateSource::Files(chain, _) => chain,
+            CertificateSource::Acme(_) => self.file.path.clone(),
+        };
+        let file = self.file.clone();
+        let validated = path_permits::read(&path, move |_| file.validate_edge_certificate(&file.nodes[&id]));
+        Some(Box::pin(validated).await.ok()?.err()?.to_string())
+    }
+
     /// A service without a certificate of its own shows that of EPP.
     fn source(&self, service: TlsService) -> Option<CertificateSource> {
         let source = |service| self.file.certificate_source(self.jobs.cluster.id(), service);

@@ -149,6 +149,8 @@ impl Observer {
             self.checked_primaries(),
         );
 
+        let edge_certificate_problem = Box::pin(self.edge_certificate_problem()).await;
+
         let authority = paths::ca_dir(&self.file.data_dir());
         // The directory may be closed to the node's user. Then it is there, and so is the key.
         let has_key = authority.join(paths::CA_KEY).try_exists().unwrap_or(true);
@@ -177,6 +179,7 @@ impl Observer {
             mail,
             stripe_refusals: self.stripe.as_ref().map(|stripe| stripe.refusals()).unwrap_or_default(),
             certificates,
+            edge_certificate_problem,
             acme_services: self.acme_services(),
             rdap_url: self.file.nodes[&cluster.id()].addresses.rdap_url.clone(),
             rdap_https: self.file.nodes[&cluster.id()].https.rdap_https.clone(),

@@ -103,6 +103,8 @@ pub struct NodeObservation {
     pub stripe_refusals: BTreeMap<String, String>,
     /// By service. A trusted certificate has its expiry if that is near.
     pub certificates: BTreeMap<String, Probe<Option<Timestamp>>>,
+    /// Of an edge: why it could pose as EPP or the control panel.
+    pub edge_certificate_problem: Option<String>,
     /// The services whose certificates come from the ACME server.
     pub acme_services: BTreeSet<String>,
     pub rdap_url: Option<String>,

@@ -11,7 +11,8 @@ use crate::ClusterStatus;
 const ADD_MAIL: &str = "Add [mail] to cluster.toml, and restart the voters one after the other.";
 
 pub(super) fn check(cluster: &ClusterStatus, seen: &Observations) -> Vec<DoctorFinding> {
-    [certificates(seen), ports(cluster, seen), rdap(seen), mail(seen), card_payments(seen)].concat()
+    [certificates(seen), edge_keys(seen), ports(cluster, seen), rdap(seen), mail(seen), card_payments(seen)]
+        .concat()
 }
 
 /// The finding of a probe that did not pass. `what` begins its sentence.
@@ -50,6 +51,20 @@ fn certificates(seen: &Observations) -> Vec<DoctorFinding> {
             };
             found.extend(finding.map(|finding| finding.with_step(step)));
         }
+    }
+    found
+}
+
+fn edge_keys(seen: &Observations) -> Vec<DoctorFinding> {
+    let mut found = Vec::new();
+    for (id, node) in &seen.nodes {
+        let Some(problem) = &node.edge_certificate_problem else { continue };
+        let message = format!("Node {id} is an edge, and {problem}.");
+        let step = format!(
+            "In [node.{id}] of cluster.toml, name a certificate and a key for RDAP alone, and restart the node. Then \
+             revoke its old certificate, and give a new key to each service that has shared it."
+        );
+        found.push(Certificates.failure(&format!("node-{id}/edge-key"), message).with_step(step));
     }
     found
 }

@@ -53,6 +53,13 @@ impl Machines {
         fs::write(self.path(path), self.read(path).replace(old, new)).unwrap();
     }
 
+    /// Writes `FILE.crt` and `FILE.key`.
+    fn write_certificate(&self, file: &str, name: &str) {
+        let own = rcgen::generate_simple_self_signed([name.to_owned()]).unwrap();
+        fs::write(self.path(&format!("{file}.crt")), own.cert.pem()).unwrap();
+        fs::write(self.path(&format!("{file}.key")), own.signing_key.serialize_pem()).unwrap();
+    }
+
     fn command(&self, machine: &str, line: &str) -> Command {
         fs::create_dir_all(self.path(machine)).unwrap();
         let mut words = line.split_whitespace();
@@ -141,10 +148,9 @@ impl Machines {
 #[test]
 fn nodes_of_every_role_and_a_replacement_join() {
     let machines = Machines::new();
-    let own = rcgen::generate_simple_self_signed(["epp.nic.xx".to_owned()]).unwrap();
-    fs::write(machines.path("tls.crt"), own.cert.pem()).unwrap();
-    fs::write(machines.path("tls.key"), own.signing_key.serialize_pem()).unwrap();
+    machines.write_certificate("tls", "epp.nic.xx");
     machines.init("--second-level com.xx --certificate ../tls.crt --certificate-key ../tls.key");
+    assert_eq!(machines.read("a/cluster.toml").matches("tls.key").count(), 2, "the edge gets no key");
     assert!(machines.read("a/prometheus.yml").contains(&format!("\"{}:7090\"]", machines.ip(3))));
     machines.run("a", "node check", 0, "choose a node with --id");
 
@@ -243,13 +249,27 @@ fn an_edge_with_https_is_added(machines: &Machines) {
         1,
         "needs a section [acme]",
     );
-    let add = format!("{add} --rdap-certificate ../tls.crt --rdap-key ../tls.key");
+    let shared = format!("{add} --rdap-certificate ../tls.crt --rdap-key ../tls.key");
+    machines.run("a", &shared, 1, "is the private key of EPP");
+    machines.write_certificate("rdap", "rdap.nic.xx");
+    let add = format!("{add} --rdap-certificate ../rdap.crt --rdap-key ../rdap.key");
     machines.run("c", &add, 1, "on the machine with the certificate authority");
     machines.run("a", &add, 0, "cluster invite 5");
     let _invitation = machines.invite("5");
     let _edge = machines.join_and_start("d", 5);
     machines.wait_ready(5);
     TcpStream::connect(format!("{ip}:7443")).unwrap();
+
+    machines.write_certificate("rdap", "*.nic.xx");
+    fs::create_dir_all(machines.path("d/data/node-9/keys")).unwrap();
+    for expected in ["covers epp.nic.xx", "node-9: has the keys of a former node"] {
+        machines.run("d", "node check --id 5", 1, expected);
+    }
+    machines.wait_until("doctor fails for the edge", || {
+        machines
+            .run("a", "admin doctor --data-dir data --json", 1, "")
+            .contains("certificates:node-5/edge-key")
+    });
 }
 
 #[test]

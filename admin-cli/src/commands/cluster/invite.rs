@@ -206,6 +206,11 @@ impl InviteArgs {
         }
         let section = file.section_for(self.role.unwrap_or(ConfiguredRole::Voter), host);
         let mut section = section.ok_or_else(|| failed(format!("{} has no node", file.path.display())))?;
+        if !section.role.holds_keys() && section.addresses.rdap.is_some() && section.https.rdap.is_none() {
+            output::note(&format!(
+                "{host} will serve RDAP over plain HTTP. For HTTPS, give it a certificate for RDAP alone in cluster.toml."
+            ));
+        }
         section.placement.label.clone_from(&self.label);
         section.placement.behind_nat = self.behind_nat;
         if self.anycast {

@@ -141,9 +141,11 @@ impl Setup {
         for service in services.iter().filter(|_| options.acme.is_some()) {
             keys[format!("{service}_acme")] = json!(format!("{service}.{domain}"));
         }
-        // The other services use the first one's files.
-        keys[format!("{}_certificate", services[0])] = json!(options.certificate);
-        keys[format!("{}_key", services[0])] = json!(options.certificate_key);
+        // The panel and RDAP use the files of EPP.
+        if role.holds_keys() {
+            keys["epp_certificate"] = json!(options.certificate);
+            keys["epp_key"] = json!(options.certificate_key);
+        }
         keys
     }
 

@@ -82,10 +82,10 @@ pub struct InitArgs {
     /// You accept that server's terms of service
     #[arg(long, requires = "acme")]
     agree_to_terms: bool,
-    /// Where each machine has the certificate chain for its services, in PEM
+    /// Where each voter and standby has the certificate chain for its services, in PEM. Edges don't get it
     #[arg(long, value_name = "FILE", requires = "certificate_key")]
     certificate: Option<String>,
-    /// Where each machine has that certificate's private key
+    /// Where they have that certificate's private key
     #[arg(long, value_name = "FILE", requires = "certificate")]
     certificate_key: Option<String>,
     /// The validating resolver of the nodes
@@ -214,9 +214,9 @@ impl Setup {
         self.path(&format!("{zone}.toml"))
     }
 
-    /// An edge has no test certificate to fall back on.
+    /// An edge gets neither a test certificate nor the one of EPP and the panel.
     fn has_https(&self, role: ConfiguredRole) -> bool {
-        role.holds_keys() || self.options.acme.is_some() || self.options.certificate.is_some()
+        role.holds_keys() || self.options.acme.is_some()
     }
 
     fn validate(&self) -> Result<(), CliError> {
@@ -312,8 +312,12 @@ impl Setup {
             ),
             (options.mail.is_none(), "No mail is sent until cluster.toml has [mail]."),
             (
-                !self.has_https(ConfiguredRole::Edge),
+                options.acme.is_none() && options.certificate.is_none(),
                 "The services have test certificates, which no client trusts.",
+            ),
+            (
+                !options.edge.is_empty() && !self.has_https(ConfiguredRole::Edge),
+                "Edges serve RDAP over plain HTTP. For HTTPS, give each a certificate for RDAP alone in cluster.toml.",
             ),
         ];
         text.extend(notes.iter().filter(|(applies, _)| *applies).map(|(_, note)| format!("{note}\n")));

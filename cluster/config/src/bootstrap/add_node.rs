@@ -78,7 +78,8 @@ impl PendingNode {
         let text = crate::bounded_read::read_text(config).map_err(|e| InitError::io(config, e))?;
         // Check the file with a provisional number. Errors such as a used address don't depend on it.
         let provisional = file.nodes.keys().max().map_or(1, |last| last + 1);
-        ClusterFile::parse(config, &with_section(&text, provisional, &section))?;
+        ClusterFile::parse(config, &with_section(&text, provisional, &section))?
+            .ensure_edge_certificate(provisional)?;
 
         let (manifest, authority) = load_authority(&file)?;
         let keys = match (section.role.holds_keys(), keys) {

@@ -1,8 +1,6 @@
 //! What a further machine takes over from the nodes that a cluster has.
 
-use crate::{
-    CertificateSource, ClusterFile, ConfiguredRole, Host, NodeSection, Placement, config::host::wildcard,
-};
+use crate::{ClusterFile, ConfiguredRole, Host, NodeSection, Placement, config::host::wildcard};
 use std::{
     fs,
     net::SocketAddr,
@@ -10,7 +8,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-/// The port of RDAP on an edge that has no certificate.
+/// The port of RDAP on an edge that has no certificate of its own.
 const PLAIN_RDAP_PORT: u16 = 7080;
 
 impl ClusterFile {
@@ -25,6 +23,9 @@ impl ClusterFile {
         let mut section = NodeSection { role, placement: Placement::default(), ..model.clone() };
         if !role.holds_keys() {
             section.reduce_to_edge();
+            if section.https.rdap.is_none() || self.validate_edge_certificate(&section).is_err() {
+                section.reduce_to_plain_rdap();
+            }
         }
         section.move_to(host);
         Some(section)
@@ -45,24 +46,24 @@ impl ClusterFile {
 }
 
 impl NodeSection {
-    /// Drops the services that need keys. RDAP keeps the certificate that it shared with EPP.
+    /// Drops the services that need keys, with their certificates.
     fn reduce_to_edge(&mut self) {
-        let NodeSection { addresses, https, .. } = self;
-        addresses.epp = None;
-        addresses.dns = None;
-        addresses.panel = None;
-        https.panel = None;
+        self.addresses.epp = None;
+        self.addresses.dns = None;
+        self.addresses.panel = None;
         self.local_checks_ms = None;
+        self.epp_certificate = None;
+        self.epp_key = None;
+        self.https.epp_acme = None;
+        self.https.panel = None;
+    }
 
-        let files = self.epp_certificate.take().zip(self.epp_key.take());
-        let files = files.map(|(chain, key)| CertificateSource::Files(chain, key));
-        let of_epp = https.epp_acme.take().map(CertificateSource::Acme).or(files);
-        let Some(first) = https.rdap_https.first().copied() else { return };
-        https.rdap = https.rdap.take().or(of_epp);
-        if https.rdap.is_none() {
-            https.rdap_https.clear();
-            addresses.rdap.get_or_insert(SocketAddr::new(first.ip(), PLAIN_RDAP_PORT));
+    fn reduce_to_plain_rdap(&mut self) {
+        if let Some(first) = self.https.rdap_https.first() {
+            self.addresses.rdap.get_or_insert(SocketAddr::new(first.ip(), PLAIN_RDAP_PORT));
         }
+        self.https.rdap_https.clear();
+        self.https.rdap = None;
     }
 
     /// What listens on loopback stays there. Further addresses of the old machine become the wildcard, because those

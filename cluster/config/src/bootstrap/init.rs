@@ -47,6 +47,7 @@ pub struct InitializedCluster {
 /// A directory exists already, the files can't be written, or there are no random numbers. Nothing is left behind.
 pub fn init(file: &ClusterFile) -> Result<InitializedCluster, InitError> {
     file.validate_bootstrap().map_err(InitError::Config)?;
+    file.nodes.keys().try_for_each(|id| file.ensure_edge_certificate(*id)).map_err(InitError::Config)?;
 
     let data_dir = file.data_dir();
     let mut names = vec!["ca".to_owned(), "admin".to_owned()];

@@ -63,6 +63,7 @@ impl NodeReplacement {
             let reason = format!("there is no [node.{old}]; known are {}", known.join(", "));
             return Err(BundleError::new(&file.path, reason).into());
         };
+        file.ensure_edge_certificate(old)?;
 
         let (manifest, authority) = load_authority(file)?;
         let keys = match (section.role.holds_keys(), keys) {

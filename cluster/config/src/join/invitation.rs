@@ -94,6 +94,7 @@ impl Invitation {
         let mut root = None;
         for node in nodes {
             let bundle = load_prepared(&file, node)?;
+            file.ensure_edge_certificate(node)?;
             if bundle.cluster_id() != manifest.cluster_id {
                 return Err(BundleError::new(&bundle.dir, "belongs to another cluster than ca/").into());
             }

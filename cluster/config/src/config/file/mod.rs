@@ -7,6 +7,7 @@ mod access_section;
 mod backup_section;
 mod changed_keys;
 mod dns_checks_section;
+mod edge_certificate;
 pub(crate) mod edit_node_sections;
 mod error;
 mod feed_sections;
@@ -22,6 +23,7 @@ mod validate;
 mod webhooks_section;
 mod write;
 
+pub use edge_certificate::EdgeCertificateError;
 pub use error::ConfigError;
 
 pub use feed_sections::FeedConfig;
