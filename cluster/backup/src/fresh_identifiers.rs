@@ -12,7 +12,7 @@
 //! Invoice numbers don't jump, because an auditor asks about each gap. They continue after the highest archived one.
 
 use crate::{
-    BackupCatalog, BackupError, BackupManifest, log_archive,
+    BackupCatalog, BackupError, BackupManifest, ClusterMarker, log_archive,
     trial_restore::{load_state, open_store},
 };
 use registry::{
@@ -95,14 +95,20 @@ impl Counters {
 /// left out: it must not stop a restore.
 pub(crate) async fn relatives(catalog: &BackupCatalog, own: &BackupManifest) -> Vec<BackupCatalog> {
     let parent = catalog.location.parent();
-    let shares_a_key =
-        |other: &BackupManifest| other.keys.values().any(|key| own.keys.values().any(|known| known == key));
+    let is_own_key = |key: &String| own.keys.values().any(|known| known == key);
     let mut found = Vec::new();
     for id in parent.folders("").await.unwrap_or_default() {
-        if id != own.owner.cluster_id
-            && let Ok(other) = BackupCatalog::load(parent.for_cluster(&id)).await
-            && other.backups.iter().any(shares_a_key)
-        {
+        if id == own.owner.cluster_id {
+            continue;
+        }
+        let Ok(other) = BackupCatalog::load(parent.for_cluster(&id)).await else { continue };
+        let mut shares_a_key = other.backups.iter().any(|backup| backup.keys.values().any(is_own_key));
+        // The marker also has the keys that are retired, and outlasts damaged backups.
+        if !shares_a_key && (!other.backups.is_empty() || !other.damaged.is_empty()) {
+            let marker = ClusterMarker::read(&other.location).await.unwrap_or_default();
+            shares_a_key = marker.is_some_and(|marker| marker.keys.iter().any(is_own_key));
+        }
+        if shares_a_key {
             found.push(other);
         }
     }

@@ -41,6 +41,7 @@ mod recover_from_disk;
 mod recovery_archive;
 mod restore;
 mod restore_loss;
+mod restore_successors;
 mod select_cluster;
 mod succession;
 mod trial_restore;

@@ -5,7 +5,7 @@ use crate::{
     AvailableKeys, BackupCatalog, BackupError, BackupLocation, ClusterMarker, HistoryPoint, RestoreOptions,
     bootstrap_new_cluster::{Predecessor, RestoreTarget},
     fresh_identifiers,
-    history::Survey,
+    history::{History, Survey},
     restore,
 };
 use config::{ClusterFile, KeyFile, NodeBundle, paths};
@@ -115,8 +115,10 @@ async fn compare(
 ) -> Result<Predecessor, BackupError> {
     let Some(newest) = all.backups.last() else { return Ok(Predecessor::default()) };
     // If several continue the disk, the chosen one is what a restore would get.
+    let mut is_own_history_chosen = false;
     if let Some(chosen) = survey.chosen().await? {
         survey.histories.swap(0, chosen);
+        is_own_history_chosen = agrees(&survey.histories[0], &all.location, end).await?;
     }
 
     let is_forked = survey.histories.len() > 1;
@@ -124,13 +126,19 @@ async fn compare(
     let mut others = Vec::new();
     for history in survey.histories {
         let goes_on = history.end.index > end.index;
-        // Without that entry, the archive has a gap there, which the replay reports.
-        let agrees = history.hash_at(&all.location, end.index).await?.is_none_or(|hash| hash == end.hash);
+        let agrees = agrees(&history, &all.location, end).await?;
         if goes_on && agrees && continuation.is_none() {
             continuation = Some(all.with_history(history));
         } else if goes_on || !agrees || is_forked {
             others.push(all.with_history(history));
         }
+    }
+
+    // An operator's choice has given up the other histories.
+    if !others.is_empty() && !is_own_history_chosen && !skips_repetition {
+        let reason =
+            "the backups have another history than this disk, and `backup choose` has not rejected it";
+        return Err(restore::unknown_loss(reason));
     }
 
     let at = continuation.is_some().then(|| state_time(&target.store.view()));
@@ -146,4 +154,13 @@ async fn compare(
     fresh_identifiers::add_all_next_invoices(&others, &scratch, &mut predecessor.next_invoices, warnings)
         .await;
     Ok(predecessor)
+}
+
+/// Without the entry `end`, the archive has a gap there, which the replay reports.
+async fn agrees(
+    history: &History,
+    location: &BackupLocation,
+    end: HistoryPoint,
+) -> Result<bool, BackupError> {
+    Ok(history.hash_at(location, end.index).await?.is_none_or(|hash| hash == end.hash))
 }

@@ -7,6 +7,7 @@ use crate::{
     log_archive::ArchiveReader,
     read_state,
     restore_loss::{self, EventFiles},
+    restore_successors,
 };
 use config::KeyFile;
 use raft::LoggedEntry;
@@ -117,14 +118,7 @@ pub(crate) async fn examine(
     if options.at.is_some() && end > restored.index {
         let events_dir = target.staging.lost_events();
         match restore_loss::find(catalog, target.store.clone(), &scratch, events_dir).await {
-            Ok((mut found, counters)) => {
-                // The heartbeats of an idle cluster wait for their upload, so a backup can be ahead of the log.
-                let is_same_state = |last: &BackupManifest| last.index == end && last.digest == found.digest;
-                if found.index < end && !catalog.backups.last().is_some_and(is_same_state) {
-                    found
-                        .incomplete
-                        .get_or_insert_with(|| format!("the archived log ends before entry {end}"));
-                }
+            Ok((found, counters)) => {
                 if let Some(reason) = &found.incomplete
                     && !options.skips_repetition
                 {
@@ -147,18 +141,32 @@ pub(crate) async fn examine(
         }
     }
 
+    let own_end = seen.iter().map(|counters| counters.time).max().unwrap_or_default();
     let mut latest = None;
     let mut relatives = fresh_identifiers::relatives(catalog, newest).await;
-    relatives.sort_by_key(|relative| relative.backups.first().map(|oldest| oldest.index));
+    relatives.sort_by_key(|relative| relative.backups.first().map_or(u64::MAX, |oldest| oldest.index));
+    let ancestors = Vec::from_iter([catalog].into_iter().chain(relatives.iter().rev()).cloned());
     for relative in relatives {
         let counters = Counters::of_backups(&relative).await.unwrap_or_default();
-        let until = counters.iter().map(|it| it.time).max().filter(|until| until.0 > restored.state_time);
+        let until = counters.iter().map(|it| it.time).max();
         seen.extend(counters);
+        if until.is_some_and(|until| until.0 <= restored.state_time) {
+            continue;
+        }
+
         // A copy that was never released has sent no invoice.
-        if until.is_some() && ClusterMarker::is_live(&relative.location).await.unwrap_or(true) {
-            if options.at.is_some() && Box::pin(add_successor(&relative, target, &mut loss)).await {
-                next_invoices.extend(loss.iter().flat_map(|loss| loss.next_invoices.clone()));
-                continue;
+        if ClusterMarker::is_live(&relative.location).await.unwrap_or(true) {
+            let id = relative.location.cluster_id();
+            match Box::pin(add_successor(&relative, &ancestors, own_end, target, &mut loss)).await {
+                Ok(true) => {
+                    next_invoices.extend(loss.iter().flat_map(|loss| loss.next_invoices.clone()));
+                    continue;
+                }
+                Ok(false) => {}
+                Err(error) if !options.skips_repetition => {
+                    return Err(unknown_loss(&format!("the registry went on in cluster {id}, and {error}")));
+                }
+                Err(error) => warnings.push(format!("What changed in cluster {id} is not known: {error}.")),
             }
             unexamined.push(relative);
         }
@@ -189,28 +197,34 @@ pub(crate) async fn examine(
     })
 }
 
-/// Adds to `loss` what the cluster of an earlier restore has changed. Returns whether all of that is known.
+/// Adds to `loss` what `relative` has changed, if it is a successor. Returns whether it is one. `ancestors` begins with
+/// the restored cluster, whose archive ends at `own_end`.
+///
+/// # Errors
+/// Not all of its changes are known. `loss` then has those that are.
 async fn add_successor(
-    successor: &BackupCatalog,
+    relative: &BackupCatalog,
+    ancestors: &[BackupCatalog],
+    own_end: Timestamp,
     target: &RestoreTarget,
     loss: &mut Option<TakenBack>,
-) -> bool {
+) -> Result<bool, BackupError> {
+    if !restore_successors::is_successor(&ancestors[0], own_end, relative).await? {
+        return Ok(false);
+    }
+
     let after = loss.as_ref().map_or(target.store.applied(), |loss| loss.index);
     let events = EventFiles { dir: target.staging.lost_events(), after };
     let scratch = target.staging.scratch();
-    // Damage in another cluster's folder must not stop a restore.
-    let Ok(Some(mut found)) =
-        restore_loss::find_in_successor(successor, target.store.clone(), &scratch, events).await
-    else {
-        return false;
-    };
+    let mut found =
+        restore_successors::find_changes(relative, ancestors, target.store.clone(), &scratch, events).await?;
 
-    let is_complete = found.incomplete.is_none();
+    let incomplete = found.incomplete.clone();
     if let Some(earlier) = loss.take() {
         found.add_predecessor(earlier);
     }
     *loss = Some(found);
-    is_complete
+    incomplete.map_or(Ok(true), |reason| Err(BackupError::Refused(reason)))
 }
 
 pub(crate) fn unknown_loss(reason: &str) -> BackupError {

@@ -2,8 +2,8 @@
 //! it is replayed on a copy of the restored state.
 
 use crate::{
-    BackupCatalog, BackupError, fresh_identifiers::Counters, log_archive::ArchiveReader, lost_events,
-    read_state, recover_from_disk::copy, restore::replay, trial_restore::open_store,
+    BackupCatalog, BackupError, BackupManifest, fresh_identifiers::Counters, log_archive::ArchiveReader,
+    lost_events, recover_from_disk::copy, restore::replay, trial_restore::open_store,
 };
 use raft::LoggedEntry;
 use registry::{
@@ -11,7 +11,6 @@ use registry::{
     billing::InvoiceNumber,
     cluster::lost_changes::{self, LostChange, LostKind},
     crypto::recovery_key::{self, RecoveryKey},
-    engine::tables::JOURNAL,
     repository::skipped_numbers,
 };
 use std::{
@@ -19,7 +18,7 @@ use std::{
     path::{Path, PathBuf},
     sync::Arc,
 };
-use storage::{Read, StorageError, Store};
+use storage::{Read, Store};
 use tokio::task::spawn_blocking;
 
 /// What the archive has after the restored moment.
@@ -29,7 +28,7 @@ pub struct TakenBack {
     pub index: u64,
     pub time: Timestamp,
     /// The digest of the state then, in hexadecimal.
-    pub(crate) digest: String,
+    digest: String,
     /// Why later entries could not be examined.
     pub incomplete: Option<String>,
     pub changes: Vec<(LostChange, Repetition)>,
@@ -47,6 +46,18 @@ impl TakenBack {
     /// Whether it is more than the cluster's routine.
     pub fn has_writes(&self) -> bool {
         !self.changes.is_empty() || !self.events.is_empty()
+    }
+
+    /// Marks the list as incomplete if the cluster has gone on beyond the examined log.
+    async fn note_missing_log(&mut self, catalog: &BackupCatalog) -> Result<(), BackupError> {
+        let end =
+            Counters::of_backups(catalog).await?.iter().map(|counters| counters.index).max().unwrap_or(0);
+        // The heartbeats of an idle cluster wait for their upload, so a backup can be ahead of the log.
+        let is_same_state = |last: &BackupManifest| last.index == end && last.digest == self.digest;
+        if self.index < end && !catalog.backups.last().is_some_and(is_same_state) {
+            self.incomplete.get_or_insert_with(|| format!("the archived log ends before entry {end}"));
+        }
+        Ok(())
     }
 
     /// Adds what an earlier cluster has lost. Where both have changed an object, the successor's change counts.
@@ -97,32 +108,26 @@ pub(crate) async fn find(
 
     let index = states.restored.applied();
     let reader = ArchiveReader::open(catalog, index + 1).await?;
-    states.examine(reader, EventFiles { dir: events_dir, after: index }).await
+    let (mut found, counters) = states.examine(reader, EventFiles { dir: events_dir, after: index }).await?;
+    found.note_missing_log(catalog).await?;
+    Ok((found, counters))
 }
 
-/// Like [`find`], for the cluster of an earlier restore or recovery. `None` if it began with a state before `restored`:
-/// a comparison would take all that it never had for removed.
+/// Like [`find`], for a cluster that has continued `restored`. `lost` has the state of its backup `start`.
 ///
 /// # Errors
-/// Its oldest backup can't be loaded, or there is no room for it.
-pub(crate) async fn find_in_successor(
+/// The location can't be read.
+pub(crate) async fn find_after_backup(
     catalog: &BackupCatalog,
+    start: &BackupManifest,
     restored: Arc<Store>,
-    scratch: &Path,
+    lost: Arc<Store>,
     events: EventFiles,
-) -> Result<Option<TakenBack>, BackupError> {
-    let catalog = &catalog.follow(None).await?;
-    let Some(oldest) = catalog.backups.first() else { return Ok(None) };
-    let dir = tempfile::tempdir_in(scratch).map_err(BackupError::state)?;
-    let states = Arc::new(States { lost: open_store(dir.path())?, restored });
-    read_state::into_store(&catalog.location, oldest, &states.lost).await?;
-    if oldest.index <= states.restored.applied() || !states.lost_continues_restored()? {
-        return Ok(None);
-    }
-
-    let reader = ArchiveReader::after(catalog, oldest).await?;
-    let (found, _) = states.examine(reader, events).await?;
-    Ok(Some(found))
+) -> Result<TakenBack, BackupError> {
+    let reader = ArchiveReader::after(catalog, start).await?;
+    let (mut found, _) = Arc::new(States { restored, lost }).examine(reader, events).await?;
+    found.note_missing_log(catalog).await?;
+    Ok(found)
 }
 
 /// Where the registrars' lost events go.
@@ -168,14 +173,6 @@ impl States {
         };
 
         spawn_blocking(move || self.compare(of_commands, incomplete, &events)).await?
-    }
-
-    /// A row has an svTRID and a time, so only a journal that continues another has that one's last row.
-    fn lost_continues_restored(&self) -> Result<bool, StorageError> {
-        let restored = self.restored.view();
-        let Some(last) = restored.range_rev(&JOURNAL, ..).next() else { return Ok(false) };
-        let (key, row) = last?;
-        Ok(self.lost.view().get(&JOURNAL, &key)? == Some(row))
     }
 
     fn fill_copy(&self) -> Result<(), BackupError> {

@@ -198,6 +198,9 @@ fn a_rolled_back_server_waits_and_each_printed_way_works() {
         );
         server.registry.terminate_node(1);
 
+        let refusal = server.shell.try_run(&with_files(recover)).unwrap_err();
+        assert!(refusal.contains("another history") && refusal.contains("--no-repeat"), "{refusal}");
+
         let restore = format!("{restore} {}", server.history_of(&lost));
         assert_eq!(server.restored(&restore, [&lost, &later]), [lost.len(), 0]);
         if is_full_size() {

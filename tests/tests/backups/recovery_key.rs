@@ -117,3 +117,35 @@ fn going_back_before_an_earlier_restore_repeats_the_protections_of_its_cluster()
     deployment.start_printed(&output);
     assert!(!deployment.run(&format!("{ADMIN} user list")).contains("ada"), "{output}");
 }
+
+#[test]
+fn going_back_less_far_than_an_earlier_restore_repeats_the_protections_of_its_cluster() {
+    let mut deployment = Deployment::bootstrap_single_voter();
+    deployment.run(&format!("{ADMIN} user add ada --role administrator && {ADMIN} backup create"));
+    let too_early = calendar::now();
+    deployment.run(&format!("{ADMIN} user add ben --role administrator && {ADMIN} backup create"));
+    let right = calendar::now();
+    deployment.stop(1);
+    deployment.run("rm -r data/cluster");
+
+    let restore = format!("{RESTORE} --keys recovery.keys --config cluster.toml --at");
+    let output = deployment.run(&format!("{restore} {too_early}"));
+    deployment.start_printed(&output);
+    // No backup of this cluster has ada.
+    deployment.run(&format!("{ADMIN} user remove ada"));
+    deployment.run(&format!("{ADMIN} restore-hold resume && {ADMIN} backup create"));
+    let successor = deployment.json(&format!("{ADMIN} cluster status"))["cluster_id"].clone();
+    deployment.stop(2);
+    deployment.run("rm -r data/cluster");
+
+    let folder = format!("data/backup/{}", successor.as_str().unwrap());
+    deployment.run(&format!("cp -r {folder} sound && find {folder} -name 'part-*' -delete"));
+    let output = deployment.fail(&format!("{restore} {right}"));
+    assert!(output.contains("the registry went on in cluster") && output.contains("--no-repeat"), "{output}");
+    deployment.run(&format!("rm -r {folder} && mv sound {folder}"));
+
+    let output = deployment.run(&format!("{restore} {right}"));
+    deployment.start_printed(&output);
+    let users = deployment.run(&format!("{ADMIN} user list"));
+    assert!(!users.contains("ada") && users.contains("ben"), "{users}\n{output}");
+}
