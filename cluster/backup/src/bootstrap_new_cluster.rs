@@ -156,13 +156,14 @@ impl RestoreTarget {
 
         // The state may be from before this key replaced a stolen one. The rule refuses a key that the state knows.
         let latest = loss.as_ref().and_then(|loss| loss.recovery_key);
-        if let Some(key) = available.recovery_key.or(available.offered_key.filter(|key| Some(*key) == latest))
+        if let Some(key) = available.recovery_key
+            && (available.used_recovery_key().is_some() || latest == Some(key))
         {
             let set = RecoveryKeySet::next(&store.view(), key)?;
             commands.run(commands.by.clone(), Command::RecoveryKeySet(set))?;
         }
 
-        if let Some(loss) = loss.as_mut().filter(|_| repeats_revocations) {
+        if repeats_revocations && let Some(loss) = &mut loss {
             ensure_latest_recovery_key(&store.view(), latest)?;
             commands.replace_retired_key(loss, &mut keys)?;
             commands.repeat_all(loss, &keys)?;

@@ -46,6 +46,35 @@ pub struct SelectedCluster {
     /// Names the clusters that could not be chosen for lack of a backup. One of them may be the registry. Also names
     /// two that have both taken writes.
     pub warning: Option<String>,
+    /// The clusters that have no full backup.
+    without_backup: Vec<String>,
+}
+
+impl SelectedCluster {
+    /// A cluster that has taken the place of the selected one, and has no full backup: the `configured` one,
+    /// or one that was released later.
+    ///
+    /// # Errors
+    /// The location can't be read.
+    pub async fn successor_without_backup(
+        &self,
+        configured: Option<&str>,
+    ) -> Result<Option<&str>, BackupError> {
+        let root = self.catalog.location.parent();
+        let own = ClusterMarker::read(&self.catalog.location).await?;
+        for id in &self.without_backup {
+            let is_successor = match (&own, ClusterMarker::read(&root.for_cluster(id)).await?) {
+                (Some(own), Some(other)) => {
+                    !other.is_held && other.since_ms > own.since_ms && !other.keys.is_disjoint(&own.keys)
+                }
+                _ => configured == Some(id.as_str()),
+            };
+            if is_successor {
+                return Ok(Some(id));
+            }
+        }
+        Ok(None)
+    }
 }
 
 /// A cluster with backups.
@@ -90,6 +119,7 @@ pub async fn select(
             catalog: BackupCatalog::load(location.for_cluster(id)).await?,
             notice: String::new(),
             warning: warning(&without_backup),
+            without_backup,
         });
     }
 
@@ -111,7 +141,7 @@ pub async fn select(
         (None, false) => {
             Box::pin(relate(location, &mut all, selector.at)).await?;
             if let Some(at) = choose(&all, selector) {
-                return Ok(selected(all, at, &without_backup));
+                return Ok(selected(all, at, without_backup));
             }
             let rivalry = rivalry(&all)
                 .or_else(|| doubt(&all))
@@ -198,8 +228,8 @@ fn doubt(all: &[Candidate]) -> Option<String> {
     })
 }
 
-fn selected(mut all: Vec<Candidate>, at: usize, without_backup: &[String]) -> SelectedCluster {
-    let warnings = warning(without_backup).into_iter().chain(rivalry(&all)).chain(doubt(&all));
+fn selected(mut all: Vec<Candidate>, at: usize, without_backup: Vec<String>) -> SelectedCluster {
+    let warnings = warning(&without_backup).into_iter().chain(rivalry(&all)).chain(doubt(&all));
     let warning = warnings.reduce(|first, second| format!("{first}; {second}"));
     let chosen = all.remove(at);
     let notice = if all.is_empty() {
@@ -207,7 +237,7 @@ fn selected(mut all: Vec<Candidate>, at: usize, without_backup: &[String]) -> Se
     } else {
         format!("Using the backups of cluster {}. There are others:{}\n\n", chosen.id, list(&all))
     };
-    SelectedCluster { catalog: chosen.catalog, notice, warning }
+    SelectedCluster { catalog: chosen.catalog, notice, warning, without_backup }
 }
 
 fn warning(without_backup: &[String]) -> Option<String> {

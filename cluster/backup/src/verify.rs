@@ -49,7 +49,7 @@ pub async fn verify(catalog: &BackupCatalog, keys: Option<&Path>) -> Result<Back
         Some(file) => Some(AvailableKeys::recover(KeyFile::load(file)?, location).await?),
         None => None,
     };
-    let file_key = available.as_ref().and_then(|keys| keys.recovery_key);
+    let file_key = available.as_ref().and_then(AvailableKeys::used_recovery_key);
     let saved = saved::read(location, None).await?;
     let mut found = BackupVerification {
         intact: Vec::new(),
@@ -63,9 +63,10 @@ pub async fn verify(catalog: &BackupCatalog, keys: Option<&Path>) -> Result<Back
     for backup in catalog.backups.iter().rev() {
         if let Some(Err(missing)) = available.as_ref().map(|keys| keys.select(&backup.keys)) {
             // The user's file is not to blame for a key that the location lacks.
-            let lost =
-                ensure_saved(location, &saved, &backup.keys, None).err().filter(|_| file_key.is_some());
-            found.record(lost.unwrap_or(missing))?;
+            match ensure_saved(location, &saved, &backup.keys, None) {
+                Err(lost) if file_key.is_some() => found.record(lost)?,
+                _ => found.record(missing)?,
+            }
             continue;
         }
 
@@ -96,8 +97,9 @@ pub async fn verify(catalog: &BackupCatalog, keys: Option<&Path>) -> Result<Back
             }
             Ok(reached)
         });
-        if let Some(key) = file_key.filter(|_| next.is_none())
-            && let Err(error) = ensure_not_replaced(&store.view(), key)
+        if next.is_none()
+            && let Some(available) = &available
+            && let Err(error) = ensure_current_recovery_key(&store.view(), available.recovery_key)
         {
             found.record(error)?;
         }
@@ -154,9 +156,18 @@ async fn verify_log(
     Ok((until, reader.next))
 }
 
-/// A replaced key restores today's backups, but none after the next rotation.
-fn ensure_not_replaced(view: &View, key: RecoveryKey) -> Result<(), BackupError> {
-    let Some(current) = recovery_key::current(view)?.filter(|current| *current != key) else { return Ok(()) };
+/// A file with a replaced key, or with none, restores today's backups, but none after the next rotation.
+fn ensure_current_recovery_key(view: &View, key: Option<RecoveryKey>) -> Result<(), BackupError> {
+    let Some(current) = recovery_key::current(view)? else { return Ok(()) };
+    let Some(key) = key else {
+        return Err(BackupError::Refused(format!(
+            "this file has no recovery key, so it restores nothing after the next rotation; use the file with the key \
+             {current}"
+        )));
+    };
+    if key == current {
+        return Ok(());
+    }
     // A key that the state doesn't know may be so new that it is not archived yet.
     for row in view.range(&RECOVERY_KEY, ..) {
         let (_, former) = row?;

@@ -102,11 +102,15 @@ fn a_successor_without_a_backup_is_reported() {
     };
     assert_warns("namingo-admin backup list");
     assert_warns("namingo-admin backup list --json");
-    assert_warns("namingo-admin backup verify");
+    let assert_fails = |line: &str| {
+        let output = shell.try_run(line).unwrap_err();
+        assert!(output.contains(&format!("the registry goes on in cluster {id}")), "{line}: {output}");
+    };
+    assert_fails("namingo-admin backup verify");
 
     // Once it is released, its log can arrive before its first backup.
     shell.run(&format!("mkdir -p new backup/{id}/log; cp cluster.toml new"));
-    assert_warns("namingo-admin backup verify --json");
+    assert_fails("namingo-admin backup verify --json");
     assert_warns(&format!("{restore} --config new/cluster.toml --dry-run"));
     assert_warns(&format!("{restore} --config new/cluster.toml"));
 }

@@ -27,7 +27,7 @@ fn damaged_node_makes_no_backup_and_a_restore_falls_back() {
     registry.wait_logged("the state is repaired");
     registry.wait_node(1);
     registry.terminate_node(1);
-    assert_eq!(shell.json("namingo-admin backup verify --keys exported.keys")["sound"], backups);
+    assert_eq!(shell.json("namingo-admin backup verify")["sound"], backups);
 
     shell.run("truncate -s 100 $(ls backup/*/history/state/*/part-00001 | tail -1)");
     let output = shell.try_run("namingo-admin backup verify").unwrap_err();

@@ -30,15 +30,17 @@ fn a_backup_whose_key_is_missing_is_not_verified_rather_than_damaged() {
     let shell = start_archiving(&mut registry, 1, "backup");
     admin(&registry, "keys rotate");
     let verify = "namingo-admin backup verify --keys exported.keys";
-    registry.wait_until("the archive needs the new key", || shell.try_run(verify).is_err());
+    let needs_key = |output: String| output.contains("epoch 2");
+    registry.wait_until("the archive needs the new key", || shell.try_run(verify).is_err_and(needs_key));
 
     let output = shell.try_run(verify).unwrap_err();
     assert!(output.contains("\nNOT VERIFIED: the sealing key of epoch 2 "), "{output}");
     assert!(!output.contains("DAMAGED") && !output.contains("can be restored"), "{output}");
 
     shell.run("namingo-admin --data-dir . keys export new.keys");
-    let output = shell.run("namingo-admin backup verify --keys new.keys");
-    assert!(output.contains("can be restored") && !output.contains("NOT VERIFIED"), "{output}");
+    let output = shell.try_run("namingo-admin backup verify --keys new.keys").unwrap_err();
+    assert!(output.contains("NOT VERIFIED: this file has no recovery key"), "{output}");
+    assert!(!output.contains("epoch 2"), "{output}");
 }
 
 /// The archive has a node of version 0.2.0, whose clock stands at 14:00. It made a full backup at 12:00, and created the

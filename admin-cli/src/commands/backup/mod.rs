@@ -264,7 +264,7 @@ impl RestoreBackupArgs {
         let selector = ClusterSelector { cluster: self.cluster.as_deref(), configured: None, at };
         let mut selected = backup::select(&location, selector).await?;
         histories::follow(&mut selected, self.history).await?;
-        let SelectedCluster { catalog, notice, warning } = selected;
+        let SelectedCluster { catalog, notice, warning, .. } = selected;
 
         let options = RestoreOptions { at, is_dry_run: self.dry_run, skips_repetition: self.no_repeat };
         let mut restored =
@@ -389,9 +389,16 @@ async fn verify(
     keys: Option<&Path>,
     only_newest: bool,
 ) -> Result<CommandOutput, CliError> {
-    let mut selected = source.select(target).await?;
+    let (mut selected, own_id) = source.select_with_own_id(target).await?;
     histories::follow(&mut selected, source.history).await?;
-    let SelectedCluster { mut catalog, notice, warning } = selected;
+    // The cluster of the file has no reason to be in another location.
+    let configured = if source.from.is_none() { own_id.as_deref() } else { None };
+    let unsaved = selected.successor_without_backup(configured).await?.map(|id| {
+        BackupError::Refused(format!(
+            "the registry goes on in cluster {id}, which has no full backup; run `backup create`"
+        ))
+    });
+    let SelectedCluster { mut catalog, notice, warning, .. } = selected;
     if only_newest {
         catalog.keep_newest();
     }
@@ -404,7 +411,8 @@ async fn verify(
     }
 
     let started = time_spans::local_time();
-    let found = backup::verify(&catalog, keys).await?;
+    let mut found = backup::verify(&catalog, keys).await?;
+    found.damage.extend(unsaved);
     let missing = match found.intact.last() {
         Some(newest) => source.known_losses(target, &newest.owner.cluster_id).await,
         None => None,
@@ -551,7 +559,7 @@ async fn list(target: &TargetNode, args: &ListArgs<BackupSourceArgs>) -> Result<
         followed => followed?,
     }
 
-    let SelectedCluster { catalog, notice, warning } = selected;
+    let SelectedCluster { catalog, notice, warning, .. } = selected;
     // JSON and CSV have only rows, so it goes to standard error.
     if let Some(warning) = warning {
         output::note(&format!("WARNING: {warning}"));

@@ -27,15 +27,13 @@ pub struct AvailableKeys {
     exported: SealingKeys,
     /// An epoch can have several, because an unfinished rotation or another history has used its number too.
     recovered: Vec<RecoveredKey>,
-    /// The file's recovery key, if the cluster has used it.
+    /// The file's recovery key.
     pub(crate) recovery_key: Option<RecoveryKey>,
-    /// The file's recovery key in any case.
-    pub(crate) offered_key: Option<RecoveryKey>,
 }
 
 impl From<SealingKeys> for AvailableKeys {
     fn from(exported: SealingKeys) -> AvailableKeys {
-        AvailableKeys { exported, recovered: Vec::new(), recovery_key: None, offered_key: None }
+        AvailableKeys { exported, recovered: Vec::new(), recovery_key: None }
     }
 }
 
@@ -47,14 +45,18 @@ impl AvailableKeys {
     pub async fn recover(file: KeyFile, location: &BackupLocation) -> Result<AvailableKeys, BackupError> {
         let mut available = AvailableKeys::from(file.keys);
         let Some(pair) = file.recovery_key else { return Ok(available) };
-        available.offered_key = Some(pair.public);
+        available.recovery_key = Some(pair.public);
         for saved in saved::read(location, Some(pair.public)).await? {
             if let Some(secret) = pair.decrypt_key(saved.epoch, &saved.encrypted) {
                 available.recovered.push(RecoveredKey { epoch: saved.epoch, secret });
-                available.recovery_key = Some(pair.public);
             }
         }
         Ok(available)
+    }
+
+    /// The file's recovery key, if the cluster has encrypted a key to it.
+    pub(crate) fn used_recovery_key(&self) -> Option<RecoveryKey> {
+        if self.recovered.is_empty() { None } else { self.recovery_key }
     }
 
     /// The recovered keys that a node has had.

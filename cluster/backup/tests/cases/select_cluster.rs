@@ -91,6 +91,25 @@ async fn only_a_clusters_folder_is_reported_for_lack_of_a_backup() {
 }
 
 #[tokio::test]
+async fn a_successor_without_a_backup_is_found_until_a_later_cluster_has_one() {
+    let mut harness = Harness::new();
+    harness.runs_as("aa").await;
+    let id = "0f".repeat(16);
+    let configured = select(&harness.root(), ClusterSelector { configured: Some(&id), ..ANY }).await.unwrap();
+    assert_eq!(configured.successor_without_backup(Some(&id)).await.unwrap(), Some(id.as_str()));
+
+    harness.work(1);
+    let marker = ClusterMarker::new(&harness.registry.store().view(), &[]).unwrap();
+    marker.write(&harness.root().for_cluster(&id)).await.unwrap();
+    let selected = select(&harness.root(), ANY).await.unwrap();
+    assert_eq!(selected.successor_without_backup(None).await.unwrap(), Some(id.as_str()));
+
+    harness.runs_as("bb").await;
+    let selected = select(&harness.root(), ANY).await.unwrap();
+    assert_eq!(selected.successor_without_backup(None).await.unwrap(), None);
+}
+
+#[tokio::test]
 async fn a_copy_that_outlives_the_registry_needs_a_choice() {
     let mut harness = Harness::new();
     for id in ["aa", "bb", "aa"] {
