@@ -56,16 +56,22 @@ fn exported_keys_can_be_imported() {
     let reason = export_keys(&node, &file, None).unwrap_err().to_string();
     assert!(reason.ends_with("already exists; export to a new file"), "{reason}");
     assert_eq!(
-        import_keys(&node, 1, &file, SealingKeys::default()).unwrap(),
+        import_keys(&node, 1, &file, &SealingKeys::default()).unwrap(),
         ImportedKeys { added: vec![], present: vec![1, 2] }
     );
     fs::remove_file(node.join("keys/epoch-1.key")).unwrap();
     assert_eq!(
-        import_keys(&node, 1, &file, SealingKeys::default()).unwrap(),
+        import_keys(&node, 1, &file, &SealingKeys::default()).unwrap(),
         ImportedKeys { added: vec![1], present: vec![2] }
     );
     fs::remove_dir_all(node.join("keys")).unwrap();
-    assert_eq!(import_keys(&node, 1, &file, SealingKeys::default()).unwrap().added, [1, 2]);
+    assert_eq!(import_keys(&node, 1, &file, &SealingKeys::default()).unwrap().added, [1, 2]);
+
+    let mut recovered = SealingKeys::default();
+    recovered.insert(3, [3; 64]);
+    let both = ImportedKeys { added: vec![3], present: vec![1, 2] };
+    assert_eq!(import_keys(&node, 1, &file, &recovered).unwrap(), both);
+    fs::remove_file(node.join(paths::KEYS).join(paths::epoch_file(3))).unwrap();
     assert_eq!(SealingKeys::load_for_node(&node).unwrap(), before);
     let mode = |path: &str| fs::metadata(node.join(path)).unwrap().permissions().mode() & 0o777;
     assert_eq!((mode("keys"), mode("keys/epoch-2.key")), (0o700, 0o600));
@@ -93,32 +99,32 @@ fn invalid_key_files_are_refused_and_change_nothing() {
     let other = dir.path().join("other");
     let before = SealingKeys::load_for_node(&node).unwrap();
 
-    refused(import_keys(&edge, 2, &file, SealingKeys::default()), "must not have sealing keys");
+    refused(import_keys(&edge, 2, &file, &SealingKeys::default()), "must not have sealing keys");
     refused(
-        import_keys(&node, 1, &dir.path().join("missing"), SealingKeys::default()),
+        import_keys(&node, 1, &dir.path().join("missing"), &SealingKeys::default()),
         "is missing; name the file that `init` or `keys export` wrote",
     );
     write_private(&other, &text.replace("cluster_id = \"", "cluster_id = \"0"));
-    refused(import_keys(&node, 1, &other, SealingKeys::default()), "has keys of cluster 0");
+    refused(import_keys(&node, 1, &other, &SealingKeys::default()), "has keys of cluster 0");
     write_private(&other, &text.replacen(&secret[..4], "zzzz", 1));
-    refused(import_keys(&node, 1, &other, SealingKeys::default()), "epoch 1 is damaged");
+    refused(import_keys(&node, 1, &other, &SealingKeys::default()), "epoch 1 is damaged");
     let flipped = if secret.starts_with('0') { "1" } else { "0" };
     write_private(&other, &text.replacen(&secret, &format!("{flipped}{}", &secret[1..]), 1));
-    refused(import_keys(&node, 1, &other, SealingKeys::default()), "epoch 1 is damaged");
+    refused(import_keys(&node, 1, &other, &SealingKeys::default()), "epoch 1 is damaged");
     write_private(&other, &format!("secret = {secret}"));
-    let reason = import_keys(&node, 1, &other, SealingKeys::default()).unwrap_err().to_string();
+    let reason = import_keys(&node, 1, &other, &SealingKeys::default()).unwrap_err().to_string();
     assert!(
         reason.ends_with("is not a file that `init` or `keys export` wrote")
             && !reason.contains(&secret[..8]),
         "{reason}"
     );
     fs::set_permissions(&file, fs::Permissions::from_mode(0o644)).unwrap();
-    refused(import_keys(&node, 1, &file, SealingKeys::default()), "chmod 600");
+    refused(import_keys(&node, 1, &file, &SealingKeys::default()), "chmod 600");
     assert_eq!(SealingKeys::load_for_node(&node).unwrap(), before);
 
     fs::set_permissions(&file, fs::Permissions::from_mode(0o600)).unwrap();
     SealingKeys::store(&node, 1, &[9; 64]).unwrap();
-    refused(import_keys(&node, 1, &file, SealingKeys::default()), "has a different key for epoch 1");
+    refused(import_keys(&node, 1, &file, &SealingKeys::default()), "has a different key for epoch 1");
     assert!(node.join(paths::KEYS).join(paths::epoch_file(1)).exists());
 }
 

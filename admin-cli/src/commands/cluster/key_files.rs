@@ -121,7 +121,7 @@ async fn list_keys(target: &TargetNode) -> Result<KeysView, CliError> {
 pub(super) async fn import(target: &TargetNode, file: &Path) -> Result<CommandOutput, CliError> {
     let (dir, id) = target.directory()?;
     let recovered = recover_keys(target, &dir, file).await?;
-    let done = import_keys(&dir, id, file, recovered).map_err(failed)?;
+    let done = import_keys(&dir, id, file, &recovered).map_err(failed)?;
     let text = match done.added.as_slice() {
         [] => format!("node {id} holds all of these keys already"),
         added => format!("node {id} holds the keys of epochs {} now", comma_separated(added)),
@@ -134,7 +134,7 @@ async fn recover_keys(target: &TargetNode, node_dir: &Path, file: &Path) -> Resu
     let content = KeyFile::load(file).map_err(failed)?;
     let config = target.cluster_file(None);
     let location = ClusterFile::load(&config).ok().and_then(|cluster| cluster.backup_location());
-    let Some(location) = location.filter(|_| content.recovery_key.is_some()) else {
+    let (Some(location), Some(_)) = (location, &content.recovery_key) else {
         return Ok(SealingKeys::default());
     };
 

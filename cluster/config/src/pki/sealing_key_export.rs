@@ -135,7 +135,7 @@ pub fn import_keys(
     node_dir: &Path,
     id: u64,
     file: &Path,
-    recovered: SealingKeys,
+    recovered: &SealingKeys,
 ) -> Result<ImportedKeys, BundleError> {
     let manifest = BootstrapManifest::load(&node_dir.join(paths::BOOTSTRAP_MANIFEST))?;
     if manifest.node.get(&id).is_some_and(|spec| !spec.role.holds_keys()) {
@@ -145,8 +145,14 @@ pub fn import_keys(
         ));
     }
 
-    // A recovery key outlasts the cluster that has written its file.
-    let from_file = if recovered.is_empty() { read_keys(file, &manifest)? } else { recovered };
+    let mut from_file = match read_keys(file, &manifest) {
+        // A recovery key outlasts the cluster that has written its file.
+        Err(_) if !recovered.is_empty() => SealingKeys::default(),
+        read => read?,
+    };
+    for (epoch, secret) in recovered.by_epoch() {
+        from_file.insert(*epoch, *secret);
+    }
     let existing = SealingKeys::load_for_node(node_dir)?;
     let mut imported = ImportedKeys::default();
     for (epoch, secret) in from_file.by_epoch() {
