@@ -11,8 +11,9 @@ use registry::crypto::{
 use std::{collections::BTreeMap, time::Duration};
 use tokio::time::{Instant, sleep, timeout};
 
-/// How long a rotation waits for the first files of a cluster that is new, or was just released.
-const FIRST_FILES_TIMEOUT: Duration = Duration::from_secs(5);
+/// How long a rotation waits for the first files of a cluster that is new, or was just released. Writing them takes
+/// several syncs, and a slow disk needs a second for each.
+const FIRST_FILES_TIMEOUT: Duration = Duration::from_secs(15);
 const RETRY_DELAY: Duration = Duration::from_millis(100);
 
 /// What the location must have.
