@@ -29,7 +29,7 @@ impl Domain {
         has_bought_years: bool,
     ) -> Result<Option<DomainStage>, StorageError> {
         let Some((deleted, was)) = find_deletion(ctx, name, self.row)? else { return Ok(None) };
-        for grace in was.graces.into_iter().flatten().filter(|grace| grace.until > deleted) {
+        for grace in was.graces.into_iter().flatten().filter(|grace| tld.grace_end(grace.until) > deleted) {
             let is_paid = has_bought_years && grace.after <= self.expiry;
             if !is_paid {
                 self.charge_again(ctx, tld, &grace)?;

@@ -285,7 +285,7 @@ features! {
     RecoveryKeys = 10, "A registry can have a recovery key, and `doctor` asks for one.";
     WiderPauses = 10,
         "A pause also moves the deadlines of contacts, of requests for registry locks and of referrals. An outage extends \
-         objection periods. A test registry has no outages.";
+         objection periods, grace periods, a sunrise and a landrush. A test registry has no outages.";
     DeadlinesAwaitMail = 10, "A deadline that a mail announces starts when the mail server takes that mail.";
     UnfreezeDeletesWebhooks = 10, "Lifting a freeze with a new password deletes the registrar's webhook endpoints.";
     ReservationsKeepNotes = 10, "A name that is reserved or blocked without a note keeps the note that it has.";

@@ -2,11 +2,11 @@
 
 use super::release::{self, CLAIMS_DAYS};
 use crate::{
-    DomainName, Refusal, RuleError, Timestamp,
+    DAY_MS, DomainName, Refusal, RuleError, Timestamp,
     billing::{LaunchPhase, OPEN, SUNRISE, phase_at},
     domain::check::parse_registrable,
     idn,
-    tld::{Policy, Tld},
+    tld::{Pause, Policy, Tld},
 };
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -139,6 +139,24 @@ impl Policy {
         let last = ends.max()?;
         let claims = self.phases.iter().filter(|phase| phase.is_claims()).map(|phase| phase.from).min();
         Some(claims.map_or(last, |from| from.max(last)))
+    }
+
+    /// Extends a sunrise or a landrush that would end in an outage, or in the pause after it. The dates move by whole
+    /// days, and later phases keep their lengths.
+    pub(crate) fn extend_launch(&mut self, outage: Pause) {
+        let gives_priority = |phase: &&LaunchPhase| phase.needs_mark() || phase.takes_applications();
+        let ends = self.phases.iter().filter(gives_priority).map(|phase| phase.until);
+        let Some(end) = ends.filter(|end| outage.contains(*end)).min() else { return };
+
+        let days = outage.until.0.abs_diff(end.0).div_ceil(DAY_MS.unsigned_abs());
+        let days = u16::try_from(days).unwrap_or(u16::MAX);
+        for phase in &mut self.phases {
+            for date in [&mut phase.from, &mut phase.until] {
+                if *date >= end {
+                    *date = date.plus_days(days);
+                }
+            }
+        }
     }
 
     /// What EPP calls the phase of a label at an instant.

@@ -251,7 +251,10 @@ impl<'v> JournalCounter<'v> {
 /// Whether a row purges a domain that was deleted in its add grace period.
 pub(super) fn is_in_add_grace(row: &JournalRow, was: &DomainPrevious) -> bool {
     let was_held = was.safeguards.is_some_and(|it| it.is_create_refunded);
+    // An outage extends a grace period beyond its stored end.
+    let refunds_create = |event: &Event| matches!(event, Event::Refund { payment, .. } if payment.service == BillableService::Create);
     was_held
+        || row.events.iter().any(refunds_create)
         || was
             .graces
             .iter()

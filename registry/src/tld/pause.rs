@@ -30,10 +30,24 @@ pub struct Pause {
     pub until: Timestamp,
 }
 
+impl Pause {
+    pub(crate) fn contains(self, at: Timestamp) -> bool {
+        (self.from..self.until).contains(&at)
+    }
+}
+
 impl Tld {
     /// When a harmful deadline takes effect.
     pub fn defer(&self, deadline: Timestamp) -> Timestamp {
         self.paused_until(deadline).unwrap_or(deadline)
+    }
+
+    /// When a grace period ends. Only an outage moves it: in a long pause, new domains would be free to try.
+    pub(crate) fn grace_end(&self, until: Timestamp) -> Timestamp {
+        match self.outage {
+            Some(outage) if outage.contains(until) => outage.until,
+            _ => until,
+        }
     }
 
     /// All moved deadlines fall due at this instant. Its tasks don't wait for each other to keep the order of their mails,
@@ -44,7 +58,7 @@ impl Tld {
 
     /// The end of the pause, if the TLD is paused at `at`.
     pub fn paused_until(&self, at: Timestamp) -> Option<Timestamp> {
-        self.pause.filter(|pause| (pause.from..pause.until).contains(&at)).map(|pause| pause.until)
+        self.pause.filter(|pause| pause.contains(at)).map(|pause| pause.until)
     }
 }
 
@@ -112,22 +126,22 @@ impl Rule for TldPause {
         scheduler::ensure_none_overdue(ctx)?;
         for (name, old) in tlds {
             let from = old.pause.filter(|pause| ctx.at < pause.until).map_or(ctx.at, |pause| pause.from);
-            begin_pause(ctx, &name, &old, Pause { from, until: self.until }, false)?;
+            let until = self.until;
+            write(ctx, &name, Some(&old), &mut Tld { pause: Some(Pause { from, until }), ..old.clone() })?;
+            announce_pause(ctx, &name, until, false)?;
         }
         Ok(Reply::Ok)
     }
 }
 
-pub(crate) fn begin_pause(
+pub(crate) fn announce_pause(
     ctx: &mut RuleContext<'_>,
     name: &DomainName,
-    old: &Tld,
-    pause: Pause,
+    until: Timestamp,
     is_outage: bool,
 ) -> Result<(), StorageError> {
-    write(ctx, name, Some(old), &mut Tld { pause: Some(pause), ..old.clone() })?;
     let to = registrar::all(ctx)?.into_iter().map(|(id, _)| id).collect();
-    let message = PollMessage::TldPaused { tld: name.to_string(), until: pause.until, is_outage };
+    let message = PollMessage::TldPaused { tld: name.to_string(), until, is_outage };
     ctx.emit(Event::Broadcast { to, message });
     Ok(())
 }

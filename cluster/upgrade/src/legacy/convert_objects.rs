@@ -131,7 +131,7 @@ fn tld(old: old::Tld) -> Tld {
     let old::Tld { id, created, model, contacts_required, roid_suffix } = old;
     let contacts = contacts_required.into_iter().collect();
     let policy = Policy { data: model, contacts, authinfo_days: 0, ..Policy::default() };
-    Tld { id, created, roid_suffix, import: None, policy, pause: None, row: NO_ROW }
+    Tld { id, created, roid_suffix, import: None, policy, pause: None, outage: None, row: NO_ROW }
 }
 
 pub fn label_entry(old: old::LabelEntry) -> LabelEntry {

@@ -59,8 +59,11 @@ pub fn with_deferred_deadlines(
     mut domain: Domain,
 ) -> Result<Domain, StorageError> {
     // Most domains have no such deadline, and public queries should not pay for them.
-    let has_deadline = domain.stage != DomainStage::Active || domain.pending_transfer().is_some();
+    let has_deadline = domain.stage != DomainStage::Active
+        || domain.pending_transfer().is_some()
+        || !domain.graces.is_empty();
     if has_deadline && let NameLocation::Registrable { tld, .. } = tld::locate(db, name)? {
+        domain.defer_graces(&tld);
         domain.defer_deadlines(&tld);
         domain.outlast_transfer(db, &tld)?;
     }

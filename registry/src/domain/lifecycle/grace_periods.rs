@@ -75,6 +75,13 @@ impl Domain {
         self.graces.iter().filter(move |grace| grace.until > at)
     }
 
+    /// Moves the ends of grace periods out of the TLD's last outage.
+    pub(crate) fn defer_graces(&mut self, tld: &Tld) {
+        for grace in &mut self.graces {
+            grace.until = tld.grace_end(grace.until);
+        }
+    }
+
     /// Extends the expiry to `to`, charges the sponsor for the years, and opens their grace period.
     pub(crate) fn add_years_and_charge(
         &mut self,
@@ -124,6 +131,7 @@ impl Domain {
         tld: &Tld,
         refunds: impl Fn(BillableService) -> bool,
     ) -> Result<(), StorageError> {
+        self.defer_graces(tld);
         let graces = std::mem::take(&mut self.graces);
         let at = ctx.at;
         for grace in graces.iter().rev().filter(|grace| grace.until > at && refunds(grace.service)) {

@@ -35,17 +35,37 @@ pub(crate) fn pause_after_outage(
     for (name, old) in tld::all(&*tx)? {
         let threshold = i64::from(old.policy.outage_pause_hours);
         let until = now.plus_days(OUTAGE_PAUSE_DAYS);
-        if !(1..=hours).contains(&threshold) || old.defer(now) >= until {
+        if !(1..=hours).contains(&threshold) {
             continue;
         }
 
-        // An earlier pause goes on if it was running, or if tasks from its time are still waiting.
-        let from = match old.pause {
-            Some(pause) if last < pause.until || is_due(&*tx, pause.until)? => pause.from,
-            _ => last.plus_ms(1),
-        };
+        let mut new = old.clone();
+        let begins_pause = old.defer(now) < until;
+        if begins_pause {
+            // An earlier pause goes on if it was running, or if tasks from its time are still waiting.
+            let from = match old.pause {
+                Some(pause) if last < pause.until || is_due(&*tx, pause.until)? => pause.from,
+                _ => last.plus_ms(1),
+            };
+            new.pause = Some(Pause { from, until });
+        }
+        if Feature::WiderPauses.is_on(&*tx)? {
+            let outage = Pause { from: last.plus_ms(1), until };
+            new.policy.extend_launch(outage);
+            new.outage = match old.outage {
+                Some(earlier) if last < earlier.until => Some(Pause { from: earlier.from, until }),
+                _ => Some(outage),
+            };
+        }
+        if new == old {
+            continue;
+        }
+
         let rule = |ctx: &mut RuleContext<'_>| {
-            tld::begin_pause(ctx, &name, &old, Pause { from, until }, true)?;
+            tld::write(ctx, &name, Some(&old), &mut new.clone())?;
+            if begins_pause {
+                tld::announce_pause(ctx, &name, until, true)?;
+            }
             Ok(disclosure::extend_objection_periods(ctx, &name, last)?)
         };
         match attempt(tx, &Actor::System, now, writer, None, rule)? {

@@ -86,7 +86,8 @@ fn launched_at(level: u8, rows: &[String], keys: &str) -> Fixture {
         if let Command::RegistrarCreate(new) = &mut command {
             new.profile.iana_id = (new.handle != "gamma").then_some(number);
         }
-        fixture.done(&by, command);
+        // After a raise, each jump of the time would be an outage.
+        fixture.done(&by, if level < feature_level::NEWEST { with_still_clock(command) } else { command });
     }
     fixture.operate(sell(&fixture, PRICES));
     fixture.done(&operator().with_reason("launch"), set_phases(&fixture, rows, keys));

@@ -207,3 +207,17 @@ fn a_running_tld_opens_its_idns_with_applications() {
     go_to(&fixture, 10);
     assert_eq!(status(&fixture, id), ApplicationStatus::Allocated);
 }
+
+#[test]
+fn a_landrush_that_would_end_in_an_outage_is_extended_with_the_phases_after_it() {
+    let rows = [row("landrush", "landrush", 0, 20), row("founders", "token", 21, 30)];
+    let fixture = launched(&rows, "outage_pause_hours = 12");
+    let dates =
+        || Vec::from_iter(fixture.stored_tld("example").policy.phases.iter().map(|it| [it.from, it.until]));
+
+    go_to(&fixture, 2);
+    assert_eq!(dates(), [[day(0), day(20)], [day(21), day(30)]], "enough time is left");
+    go_to(&fixture, 22);
+    assert_eq!(dates(), [[day(0), day(29)], [day(30), day(39)]]);
+    apply_for(&fixture, &ALPHA, "shop");
+}

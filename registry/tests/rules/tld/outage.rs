@@ -1,6 +1,7 @@
 //! No deadline runs in an outage, without anybody having asked for that.
 
 use crate::{
+    billing::charges::{PRICES, open, sell},
     cases::{new_case, open_case, people, request_lock},
     disclosure::{letter, with_objections},
     domain::expiry::run_until,
@@ -14,9 +15,10 @@ use crate::{
 };
 use registry::{
     Command, HOUR_MS, RegistrarId, Timestamp,
+    billing::{Money, Reconciliation, account},
     cases::{self, CaseState, Category, Measure},
     contact::{self, ContactData, ContactTransfer},
-    domain::{DomainStage, TransferOp},
+    domain::{self, DomainStage, TransferOp},
     registry_lock::{self, NewLockChange},
     repository::RepositoryCreate,
     tld::{DataModel, Policy, TldCreate},
@@ -95,6 +97,34 @@ fn an_outage_moves_the_deadlines_of_contacts_locks_and_referrals() {
     assert_eq!(case(2), CaseState::Unanswered, "it was referred after the outage");
     stay_up(&fixture, end);
     assert_eq!(waiting(), [false; 4]);
+}
+
+#[test]
+fn a_grace_period_that_ends_in_an_outage_refunds_until_the_pause_ends() {
+    let fixture = Fixture::new();
+    fixture.operate(sell(&fixture, PRICES));
+    use_new_defaults(&fixture, "example");
+    open(&fixture, "alpha", "EUR");
+    let fixture = fixture.with_domain("a.example").with_domain("edited.example").with_domain("late.example");
+    let euro = Money::parse("1.00 EUR").unwrap().currency;
+    let balance = || account(&fixture.view(), RegistrarId(3), euro).unwrap().unwrap().balance;
+    let before = balance();
+
+    run_until(&fixture, START.plus_days(8));
+    let end = START.plus_days(15);
+    let shown = domain::find_effective(&fixture.view(), &name("a.example")).unwrap().unwrap();
+    assert_eq!(Vec::from_iter(shown.open_graces(fixture.now()).map(|grace| grace.until)), [end]);
+    fixture.done(&ALPHA, edit_domain("edited.example", |it| it.authinfo = Some(strong())));
+
+    stay_up(&fixture, end.plus_ms(-1));
+    for name in ["a.example", "edited.example"] {
+        fixture.done(&ALPHA, delete(name));
+    }
+    assert_eq!(balance(), before + 2 * 1200);
+    stay_up(&fixture, end);
+    fixture.done(&ALPHA, delete("late.example"));
+    assert_eq!(balance(), before + 2 * 1200);
+    assert_eq!(Reconciliation::default().advance(&fixture.view()).unwrap(), Vec::<String>::new());
 }
 
 #[test]
