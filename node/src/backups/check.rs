@@ -79,7 +79,10 @@ impl BackupService {
 
     /// Whether the location is a directory on the file system of this node's data. A mount that hangs is another one.
     pub async fn is_on_own_disk(&self) -> bool {
-        let Some((name, _)) = self.config.as_ref().filter(|_| self.is_directory()) else { return false };
+        let Some((name, _)) = &self.config else { return false };
+        if !self.is_directory() {
+            return false;
+        }
         let node_dir = self.node_dir.clone();
         let compare = move |location: &path::Path| {
             Ok::<_, std::io::Error>(fs::metadata(location)?.dev() == fs::metadata(node_dir)?.dev())

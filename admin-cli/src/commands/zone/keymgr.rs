@@ -46,7 +46,7 @@ pub fn knot_user(directory: &fs::Metadata) -> u32 {
         let user = ids.next()??;
         (ids.next()?? == directory.gid()).then_some(user)
     });
-    of_group.filter(|_| directory.uid() == 0).unwrap_or(directory.uid())
+    if directory.uid() == 0 { of_group.unwrap_or(0) } else { directory.uid() }
 }
 
 /// The name that BIND gives a private key's file.

@@ -359,7 +359,7 @@ fn locks_come_back_without_the_contacts_that_could_lift_them() {
         it.measure = StaffMeasure::Lock;
         it.rem.statuses = Vec::from(REGISTRY_LOCK.map(|status| status.as_str().to_owned()));
     });
-    restored.done(&operator().with_reason("locked anew"), unlock);
+    restored.done(&operator().with_reason("locked again"), unlock);
     assert!(restored.stored_domain("new.example").statuses.is_empty());
 }
 
