@@ -8,7 +8,7 @@ use registry::{
     },
     billing::Money,
     bulk::BulkWork,
-    cases::{self, CaseAction, Measure, MeasureOrder},
+    cases::{self, CaseAction, DomainCaseAct, Measure, MeasureOrder},
     domain::{DomainUpdate, TransferOp},
     registrar,
     registry_lock::LockAction,
@@ -34,11 +34,7 @@ pub fn of(view: &View, command: &Command, is_for_staff: bool) -> Option<CommandT
         Command::BulkStart(it) => bulk_job(view, &it.work, is_for_staff),
         Command::ManualEntry(it) => manual_entry(&it.registrar, it.money),
         Command::DomainCaseOpen(open) => measure(open.measure.as_ref()?, &open.names),
-        Command::DomainCaseAct(act) => {
-            let CaseAction::Measure(order) = &act.action else { return None };
-            let case = cases::by_number(view, act.number).ok()??;
-            measure(order, &Vec::from_iter(case.domains.iter().map(|it| it.name.to_string())))
-        }
+        Command::DomainCaseAct(act) => case_action(view, act)?,
         Command::AttachmentErase(it) => {
             title("will-erase-file").with("number", TitleValue::Text(it.number.to_string()))
         }
@@ -143,6 +139,20 @@ pub fn bulk_job(view: &View, work: &BulkWork, is_for_staff: bool) -> CommandTitl
     }
     let text = format!("bulk-kind-{}", work.kind().as_str().replace('_', "-"));
     CommandTitle { details, ..CommandTitle::new(&text) }
+}
+
+fn case_action(view: &View, act: &DomainCaseAct) -> Option<CommandTitle> {
+    let text = match &act.action {
+        CaseAction::Measure(order) => {
+            let case = cases::by_number(view, act.number).ok()??;
+            let names = Vec::from_iter(case.domains.iter().map(|it| it.name.to_string()));
+            return Some(measure(order, &names));
+        }
+        CaseAction::Lift { .. } => "will-lift-measure",
+        CaseAction::Close { .. } => "will-close-case",
+        _ => return None,
+    };
+    Some(CommandTitle::new(text).with("number", TitleValue::Text(act.number.to_string())))
 }
 
 /// `all` has the domains of the case.
