@@ -146,6 +146,7 @@ fn render_queue(queue: &MailQueueView) -> String {
         )
         .with("sent today", &queue.sent)
         .with("given up today", &queue.given_up)
+        .with("dropped today", &queue.dropped)
         .with("no mailbox today", &queue.no_mailbox);
 
     if queue.refused.is_empty() {

@@ -38,6 +38,7 @@ impl Query for ShowMailQueue {
             refused: queue.waiting.into_iter().map(refused).collect(),
             sent: queue.today.sent,
             given_up: queue.today.given_up,
+            dropped: queue.today.dropped,
             no_mailbox: queue.today.no_mailbox,
         })
     }
@@ -68,6 +69,9 @@ pub struct MailQueueView {
     /// What was sent today (UTC).
     pub sent: u64,
     pub given_up: u64,
+    /// Not sent, because they were outdated or had no recipient. The leader's log has the reasons.
+    #[serde(default)]
+    pub dropped: u64,
     /// The server said at once that there is no such mailbox.
     pub no_mailbox: u64,
 }

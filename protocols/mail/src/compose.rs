@@ -10,6 +10,7 @@ use crate::{
 use registry::{
     ContactId, DomainName, HOUR_MS, RuleError, Timestamp,
     audit::mass_changes::changes_path,
+    billing::{self, BalanceAlert},
     crypto::seal::{Keys, SealError},
     engine::{event::StaffAlert, scheduler::mail_deadlines},
     mail::{
@@ -25,12 +26,14 @@ use storage::{Read, StorageError, View};
 /// Where they are in `2027-03-01T12:00:00.000Z`.
 pub(crate) const HOUR_AND_MINUTE: std::ops::Range<usize> = 11..16;
 
+const OUTDATED: &str = "it is no longer true, or its recipient has no address";
+
 /// A mail that only needs to be put together, or why there is none.
 #[derive(Debug)]
 pub(crate) enum DraftOutcome {
     Ready(Box<MailDraft>),
-    /// Nothing of it is true any more.
-    Outdated,
+    /// It is not sent, for this reason.
+    Dropped(&'static str),
     /// This node can't open the address.
     Unreadable(String),
 }
@@ -81,17 +84,19 @@ pub(crate) fn prepare(
     next: &DueMail,
 ) -> Result<DraftOutcome, RuleError> {
     let (to, mut text, provider_request) = match &next.item {
-        OutboxItem::Mail(mail) if is_stale(view, mail, next.at) => return Ok(DraftOutcome::Outdated),
+        OutboxItem::Mail(mail) if is_stale(view, mail, next.at)? => {
+            return Ok(DraftOutcome::Dropped("it has waited too long for a mail server"));
+        }
         OutboxItem::Mail(mail) => match registrant_mail(view, keys, settings, mail, next.at)? {
             Ok(Some(written)) => written,
-            Ok(None) => return Ok(DraftOutcome::Outdated),
+            Ok(None) => return Ok(DraftOutcome::Dropped(OUTDATED)),
             Err(reason) => return Ok(DraftOutcome::Unreadable(reason.to_string())),
         },
         OutboxItem::Alert(alert) => match &settings.staff {
             Some(staff) => {
                 (staff.clone(), staff_mail(alert, Timestamp(view.header().state_time), &settings.pages), None)
             }
-            None => return Ok(DraftOutcome::Outdated),
+            None => return Ok(DraftOutcome::Dropped("[mail] has no address for staff")),
         },
     };
 
@@ -100,7 +105,7 @@ pub(crate) fn prepare(
         && let Some(invoice) = invoice_mail::invoice_of(view, mail)?
     {
         let Some(section) = invoice_mail::section(view, mail, &invoice, text.language)? else {
-            return Ok(DraftOutcome::Outdated);
+            return Ok(DraftOutcome::Dropped(OUTDATED));
         };
         text.sections = vec![section];
         attachments = match invoice_mail::attachments(&invoice) {
@@ -123,23 +128,27 @@ pub(crate) fn prepare(
 }
 
 /// Whether a mail to a registrar, a reporter or a lock contact, or one about DNSSEC, a change or a case, comes too late.
-/// A registry may run for years before it gets a mail server.
-fn is_stale(view: &View, mail: &registry::mail::Mail, written: Timestamp) -> bool {
-    let is_old = written.plus_ms(outbox::GIVE_UP_MS) < Timestamp(view.header().state_time);
-    is_old
-        && mail.notices.iter().all(|notice| {
-            matches!(
-                notice.kind,
-                MailNoticeKind::Dnssec(_)
-                    | MailNoticeKind::CaseUpdate { .. }
-                    | MailNoticeKind::DomainChanged { .. }
-            ) || matches!(
-                notice.to,
-                MailRecipient::Registrar { .. }
-                    | MailRecipient::AbuseContact { .. }
-                    | MailRecipient::Person { .. }
-            )
-        })
+/// A registry may run for years before it gets a mail server. An unpaid invoice is never too late.
+fn is_stale(view: &View, mail: &registry::mail::Mail, written: Timestamp) -> Result<bool, StorageError> {
+    if Timestamp(view.header().state_time) <= written.plus_ms(outbox::GIVE_UP_MS) {
+        return Ok(false);
+    }
+    if let Some(invoice) = invoice_mail::invoice_of(view, mail)? {
+        return Ok(billing::open_amount(view, &invoice)? == 0);
+    }
+    Ok(mail.notices.iter().all(|notice| {
+        matches!(
+            notice.kind,
+            MailNoticeKind::Dnssec(_)
+                | MailNoticeKind::CaseUpdate { .. }
+                | MailNoticeKind::DomainChanged { .. }
+        ) || matches!(
+            notice.to,
+            MailRecipient::Registrar { .. }
+                | MailRecipient::AbuseContact { .. }
+                | MailRecipient::Person { .. }
+        )
+    }))
 }
 
 /// The address, the content, and the request for the verification provider.
@@ -296,6 +305,10 @@ fn staff_mail(alert: &StaffAlert, now: Timestamp, pages: &str) -> Text {
 fn is_current(view: &View, notice: &MailNotice) -> Result<bool, StorageError> {
     if notice.kind == MailNoticeKind::RegistrantLink {
         return Ok(notice.until > Some(Timestamp(view.header().state_time)));
+    }
+    if let (MailNoticeKind::Balance, MailRecipient::Registrar { id }) = (notice.kind, &notice.to) {
+        let accounts = billing::accounts(view, *id)?;
+        return Ok(accounts.iter().any(|(_, account)| account.warning() != BalanceAlert::None));
     }
     Ok(!notice.kind.asks_for_verification() || !unverified_claims(view, notice.contact)?.is_empty())
 }

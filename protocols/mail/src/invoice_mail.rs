@@ -31,7 +31,9 @@ pub(crate) fn section(
     language: MailLanguage,
 ) -> Result<Option<TemplateSection>, StorageError> {
     let is_reminder = mail.notices.iter().any(|it| matches!(it.kind, MailNoticeKind::InvoiceReminder { .. }));
-    let payable = if is_reminder { billing::open_amount(view, invoice)? } else { invoice.payable };
+    let open = billing::open_amount(view, invoice)?;
+    // An invoice's own mail states the amount of its document, unless that was paid while the mail waited.
+    let payable = if is_reminder || open == 0 { open } else { invoice.payable };
     let template = match (invoice.number.is_credit, payable) {
         (_, 0) if is_reminder => return Ok(None),
         _ if is_reminder => "invoice-reminder",

@@ -128,7 +128,15 @@ impl<B: Backend, L: Fn() -> bool + Send + Sync> DispatchLoop<B, L> {
         let mut provider = None;
         let mut result = Ok(true);
         let outcome = match self.draft_mail(&next).await? {
-            DraftOutcome::Outdated => DeliveryResult::Outdated,
+            DraftOutcome::Dropped(reason) => {
+                tracing::info!(
+                    kind = next.item.kind(),
+                    reason,
+                    "{} is dropped",
+                    outbox::journal_name(next.key)
+                );
+                DeliveryResult::Outdated
+            }
             DraftOutcome::Unreadable(reason) => DeliveryResult::Refused { error: reason.into() },
             DraftOutcome::Ready(draft) => {
                 let mail;
@@ -158,7 +166,15 @@ impl<B: Backend, L: Fn() -> bool + Send + Sync> DispatchLoop<B, L> {
 
     async fn record_result(&self, state: &mut QueueState) -> Result<(), MailError> {
         if let Some(done) = state.unrecorded.clone() {
-            self.record(Command::MailDone(done)).await?;
+            self.record(Command::MailDone(done.clone())).await?;
+
+            // The rule gives a mail up by removing its row, and never at the first try.
+            if let DeliveryResult::Refused { error } = &done.result
+                && done.tries.is_some()
+                && matches!(self.view().await?.has(&OUTBOX, &done.mail), Ok(false))
+            {
+                tracing::warn!(%error, "{} is given up", outbox::journal_name(done.mail));
+            }
         }
         state.unrecorded = None;
         Ok(())
@@ -270,7 +286,7 @@ impl<B: Backend, L: Fn() -> bool + Send + Sync> DispatchLoop<B, L> {
         let Some(mail) = provider.failed_mail() else { return Ok(()) };
         let request = match self.draft_mail(&mail).await? {
             DraftOutcome::Ready(draft) => draft.provider_request,
-            DraftOutcome::Outdated | DraftOutcome::Unreadable(_) => None,
+            DraftOutcome::Dropped(_) | DraftOutcome::Unreadable(_) => None,
         };
         Ok(provider.repeat(request, self.queue.backend.now()).await?)
     }

@@ -2,11 +2,13 @@
 //! good. Until then, its object notes that the mail is unsent.
 //!
 //! Verification can cost a domain, so it waits for any time, and writes again. A request only lapses, and can be made
-//! again. So it waits no longer than a mail is tried.
+//! again. So it waits only some days.
 
-use super::outbox::GIVE_UP_MS;
-use crate::{Feature, Timestamp, repository};
+use crate::{DAY_MS, Feature, Timestamp, repository};
 use storage::{Read, StorageError};
+
+/// How long a request waits for its mail.
+const REQUEST_WAIT_MS: i64 = 5 * DAY_MS;
 
 /// Whether new deadlines wait for their mail. A sandbox writes to no registrant.
 pub(crate) fn await_mail(db: &impl Read) -> Result<bool, StorageError> {
@@ -17,5 +19,5 @@ pub(crate) fn await_mail(db: &impl Read) -> Result<bool, StorageError> {
 
 /// When a request with this deadline lapses.
 pub(crate) fn lapse_time(deadline: Timestamp, is_mail_unsent: bool) -> Timestamp {
-    if is_mail_unsent { deadline.plus_ms(GIVE_UP_MS) } else { deadline }
+    if is_mail_unsent { deadline.plus_ms(REQUEST_WAIT_MS) } else { deadline }
 }

@@ -5,7 +5,7 @@
 //! cursor stays where it is.
 
 use crate::{
-    MINUTE_MS,
+    DAY_MS, Feature, MINUTE_MS,
     contact::{self, ContactData},
     crypto::{
         document,
@@ -34,8 +34,10 @@ use storage::{Key, Read, Record, StorageError, View};
 
 /// Pauses between the tries for one mail, in minutes. The last one is repeated.
 const BACKOFF_MINUTES: [i64; 6] = [5, 15, 60, 180, 360, 720];
-/// How long a mail is tried.
-pub const GIVE_UP_MS: i64 = 5 * 24 * 60 * MINUTE_MS;
+/// How long a refused mail is tried, and how long a notice waits for a mail server.
+pub const GIVE_UP_MS: i64 = 90 * DAY_MS;
+/// How long a refused mail was tried before [`Feature::MailOutlastsOutages`].
+const FORMER_GIVE_UP_MS: i64 = 5 * DAY_MS;
 /// How long the verification provider may be silent before staff are alerted.
 const SILENCE_MS: i64 = 24 * 60 * MINUTE_MS;
 /// How many refused mails one call of [`due`] examines, and one [`MailQueueAction::Drop`] drops.
@@ -83,6 +85,9 @@ pub struct DeliveryCounts {
     pub given_up: u64,
     /// The server said at once that there is no such mailbox.
     pub no_mailbox: u64,
+    /// Not sent, because they were outdated or had no recipient.
+    #[serde(with = "storage::Since::<10>")]
+    pub dropped: u64,
 }
 
 /// A mail that has to be tried again.
@@ -149,7 +154,8 @@ fn store_cursor(ctx: &mut RuleContext<'_>, new: &OutboxCursor) -> Result<(), Sto
     }
 }
 
-fn journal_name(key: MailKey) -> String {
+/// What the journal and the log call a mail.
+pub fn journal_name(key: MailKey) -> String {
     format!("mail {}.{}.{}", key.0, key.1, key.2)
 }
 
@@ -176,8 +182,10 @@ impl Rule for MailDone {
             cursor.next = after(self.mail);
         }
 
+        let outlasts_outages = Feature::MailOutlastsOutages.is_on(ctx)?;
+        let give_up_ms = if outlasts_outages { GIVE_UP_MS } else { FORMER_GIVE_UP_MS };
         let waits = match &self.result {
-            DeliveryResult::Refused { error } => defer(old.as_ref(), error, ctx.at),
+            DeliveryResult::Refused { error } => defer(old.as_ref(), error, ctx.at, give_up_ms),
             _ => None,
         };
         match (&old, &waits) {
@@ -198,6 +206,7 @@ impl Rule for MailDone {
             DeliveryResult::Sent => cursor.counts.sent += 1,
             DeliveryResult::NoMailbox => cursor.counts.no_mailbox += 1,
             DeliveryResult::Refused { .. } if waits.is_none() => cursor.counts.given_up += 1,
+            DeliveryResult::Outdated if outlasts_outages => cursor.counts.dropped += 1,
             DeliveryResult::Refused { .. } | DeliveryResult::Outdated => {}
         }
 
@@ -223,13 +232,13 @@ fn note_silence(ctx: &mut RuleContext<'_>, old: Option<(Timestamp, bool)>) -> (T
 }
 
 /// When a refused mail is tried again. `None`: it was tried long enough.
-fn defer(old: Option<&DeferredMail>, error: &str, at: Timestamp) -> Option<DeferredMail> {
+fn defer(old: Option<&DeferredMail>, error: &str, at: Timestamp, give_up_ms: i64) -> Option<DeferredMail> {
     let (since, tries) = old.map_or((at, 0), |old| (old.since, old.tries));
     let pause = BACKOFF_MINUTES[usize::from(tries).min(BACKOFF_MINUTES.len() - 1)];
     let next = at.plus_ms(pause * MINUTE_MS);
     let error = error.chars().take(ERROR_MAX).collect::<String>().into();
     let waiting = DeferredMail { since, tried: at, tries: tries.saturating_add(1), next, error };
-    (next <= since.plus_ms(GIVE_UP_MS)).then_some(waiting)
+    (next <= since.plus_ms(give_up_ms)).then_some(waiting)
 }
 
 impl Rule for MailAdvance {
@@ -285,6 +294,14 @@ pub enum OutboxItem {
 }
 
 impl OutboxItem {
+    /// What it is about, for the log. A mail with several notices is named by its first.
+    pub fn kind(&self) -> &'static str {
+        match self {
+            OutboxItem::Mail(mail) => mail.notices.first().map_or("", |notice| notice.kind.as_str()),
+            OutboxItem::Alert(_) => "staff-alert",
+        }
+    }
+
     fn from_event(event: &Event) -> Option<OutboxItem> {
         match event {
             Event::Mail(mail) => Some(OutboxItem::Mail(mail.clone())),

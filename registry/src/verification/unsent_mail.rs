@@ -19,7 +19,7 @@ use crate::{
 };
 use storage::{Read, StorageError};
 
-/// After how many days a case writes again. By then its mail has been given up or dropped, unless the server is down.
+/// After how many days a case writes again, in case its mail was dropped.
 pub(super) const REPEAT_DAYS: u16 = 7;
 /// Registrars hear of a deadline that has moved by so much.
 const NOTABLE_DELAY_MS: i64 = HOUR_MS;

@@ -26,7 +26,8 @@ fn mail_with(registry: &TestCluster, server: &MailServer, text: &str) -> String 
 #[test]
 fn an_invoice_is_mailed_and_paid_by_its_reference() {
     let mut registry = TestCluster::start_with_fixed_clock(1, START);
-    let Some(server) = MailServer::serve(&mut registry) else { return };
+    registry.speedup = "mail=10";
+    let Some(mut server) = MailServer::serve(&mut registry) else { return };
     let run = |line: &str| admin_args(&registry, &line.split(' ').collect::<Vec<_>>());
     let seat = "--street Quay --city Amsterdam --country NL";
     let bank = "--bank-account EUR=NL91ABNA0417164300 --bic ABNANL2A --invoice-day 0";
@@ -37,7 +38,11 @@ fn an_invoice_is_mailed_and_paid_by_its_reference() {
     run("billing account alpha EUR --limit 500.00");
     admin_args(&registry, &["billing", "adjust", "alpha", "-100.00 EUR", "--reason", "fee"]);
     run("clock advance 32d");
+    server.close();
     run("billing close 2027-03");
+    // The invoice outlasts an outage of the mail server.
+    run("clock advance 6d");
+    server.open();
 
     let mail = mail_to(&server, "billing@alpha.example", || ());
     assert!(header(&mail, "Subject").contains("2027-000001"), "{mail}");
@@ -50,7 +55,7 @@ fn an_invoice_is_mailed_and_paid_by_its_reference() {
     assert!(xml.contains(">NL91ABNA0417164300<") && mail.contains(reference), "{xml}");
 
     assert!(run("billing invoices --unpaid").contains("open"));
-    run("clock advance 40d");
+    run("clock advance 34d");
     assert!(run("billing invoices --unpaid").contains("overdue"));
 
     run("billing correct 2027-000001 --vat-id NL009876543B01");

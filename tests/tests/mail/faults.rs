@@ -15,6 +15,7 @@ use registry::{
         outbox,
         outbox::{DeliveryResult, MailDone},
     },
+    registrar::RegistrarPassword,
     tld::{DataModel, PendingState, Policy, VerificationLevel, VerifyOn},
     verification::{self, Claim},
 };
@@ -253,6 +254,35 @@ fn a_late_request_for_verification_is_sent_once_and_states_the_deadline_that_it_
     let mail = mail_to(&exim, "late@example.com", || ());
     assert!(mail.contains("27 maart 2026"), "{mail}");
     assert_eq!(outbox::queue(&fixture.view(), fixture.now()).unwrap().today.sent, 1);
+}
+
+#[test]
+fn a_notice_to_a_registrar_waits_ninety_days_and_is_counted_if_it_is_dropped() {
+    let ports = PortRange::take();
+    let Some(exim) = MailServer::start(&ports) else { return };
+    let fixture = Fixture::new();
+    for (handle, days) in [("alpha", 2), ("beta", 89)] {
+        let address = format!("desk@{handle}.example");
+        fixture.operate(fixture::edit_registrar(handle, |it| it.email = Some(Some(address))));
+        fixture.operate(new_password(handle));
+        fixture.advance(days * fixture::DAY);
+        while fixture.tick(500).1 {}
+    }
+
+    let _queue = run_queue(fixture.backend.clone(), &exim);
+    mail_to(&exim, "desk@beta.example", || ());
+    assert_eq!(exim.mails().len(), 1);
+    assert_eq!(outbox::queue(&fixture.view(), fixture.now()).unwrap().today.dropped, 1);
+}
+
+/// A command that its registrar gets a mail about.
+fn new_password(handle: &str) -> Command {
+    let password = fixture::password("another");
+    Command::RegistrarPassword(Box::new(RegistrarPassword {
+        handle: handle.into(),
+        password,
+        ends_sessions: false,
+    }))
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! The queue of mails: a new leader continues where the last one stopped, and a refused mail is tried for some days.
+//! The queue of mails: a new leader continues where the last one stopped, and a refused mail is tried for 90 days.
 
 use crate::fixture::*;
 use registry::{
@@ -79,7 +79,7 @@ fn each_mail_is_recorded_once_and_the_next_leader_continues() {
 }
 
 #[test]
-fn refused_mail_is_deferred_and_given_up_after_five_days() {
+fn refused_mail_is_deferred_and_given_up_after_ninety_days() {
     let fixture = with_mails(2);
     let first = next(&fixture).unwrap().key;
     let begun = fixture.now();
@@ -111,7 +111,15 @@ fn refused_mail_is_deferred_and_given_up_after_five_days() {
         }
         assert!(fixture.now().0 - begun.0 <= GIVE_UP_MS + HOUR_MS);
     }
-    assert!((10..20).contains(&tries), "{tries} tries");
+    assert!((180..190).contains(&tries), "{tries} tries");
+    assert_eq!(outbox::queue(&fixture.view(), fixture.now()).unwrap().today.given_up, 1);
+}
+
+#[test]
+fn a_dropped_mail_is_counted() {
+    let fixture = with_mails(1);
+    fixture.done(&Actor::System, done(next(&fixture).unwrap().key, DeliveryResult::Outdated, None));
+    assert_eq!(outbox::queue(&fixture.view(), fixture.now()).unwrap().today.dropped, 1);
 }
 
 #[test]
