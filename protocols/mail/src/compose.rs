@@ -301,7 +301,7 @@ fn staff_mail(alert: &StaffAlert, now: Timestamp, pages: &str) -> Text {
     Text { language, sections: vec![TemplateSection { template: text, args }], link, registrar: None }
 }
 
-/// Whether a notice is still true. Nobody is asked for what was answered meanwhile.
+/// Whether a notice is still true. [`mail_deadlines::dated`] checks those that announce a deadline.
 fn is_current(view: &View, notice: &MailNotice) -> Result<bool, StorageError> {
     if notice.kind == MailNoticeKind::RegistrantLink {
         return Ok(notice.until > Some(Timestamp(view.header().state_time)));
@@ -310,7 +310,7 @@ fn is_current(view: &View, notice: &MailNotice) -> Result<bool, StorageError> {
         let accounts = billing::accounts(view, *id)?;
         return Ok(accounts.iter().any(|(_, account)| account.warning() != BalanceAlert::None));
     }
-    Ok(!notice.kind.asks_for_verification() || !unverified_claims(view, notice.contact)?.is_empty())
+    Ok(true)
 }
 
 /// What a registrant still has to prove, in all TLDs.

@@ -26,7 +26,7 @@ impl LockRequest {
     }
 }
 
-/// The deadline that a notice to a contact starts if it is sent at `at`. `None`: no request waits for it.
+/// The deadline that a notice to a contact states if it is sent at `at`. `None`: its request has ended.
 pub(crate) fn deadline_if_sent(
     db: &impl Read,
     notice: &MailNotice,
@@ -34,8 +34,12 @@ pub(crate) fn deadline_if_sent(
 ) -> Result<Option<Timestamp>, StorageError> {
     let Some(name) = &notice.name else { return Ok(None) };
     let Some(request) = load_row(db, name)?.and_then(|lock| lock.request) else { return Ok(None) };
-    if !request.is_mail_unsent || notice.kind != (MailNoticeKind::LockRequest { request: request.number }) {
+    if notice.kind != (MailNoticeKind::LockRequest { request: request.number }) {
         return Ok(None);
+    }
+    // The mail to another contact may have started it.
+    if !request.is_mail_unsent {
+        return Ok(Some(request.until));
     }
     Ok(Some(request.until.max(at.plus_days(request.change.days_to_confirm()))))
 }
@@ -45,9 +49,8 @@ pub(crate) fn start_deadline(ctx: &mut RuleContext<'_>, notice: &MailNotice) -> 
     let Some(name) = &notice.name else { return Ok(()) };
     let Some(old) = load_row(ctx, name)? else { return Ok(()) };
     let mut new = old.clone();
-    if let Some(request) = &mut new.request {
-        request.until = until;
-        request.is_mail_unsent = false;
-    }
+    let Some(request) = new.request.as_mut().filter(|request| request.is_mail_unsent) else { return Ok(()) };
+    request.until = until;
+    request.is_mail_unsent = false;
     write(ctx, name, Some(&old), Some(&new))
 }

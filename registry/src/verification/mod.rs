@@ -50,4 +50,4 @@ pub(crate) use triggers::{
     RecheckReason, Trigger, ensure_verified, on_contact_copy, on_registrant_change, on_renew, on_restore,
     on_transfer, recheck_all, request_verification,
 };
-pub(crate) use unsent_mail::{deadline_if_sent, is_replaced, start_deadline};
+pub(crate) use unsent_mail::{deadline_if_sent, start_deadline};

@@ -54,46 +54,51 @@ impl VerificationCase {
     }
 }
 
-/// A case that waits for a mail, as it is stored and as it is once that mail is sent.
-struct WaitingCase {
+/// A notice's case, as it is stored and as it is once that notice is sent.
+struct AnnouncedCase {
     tld: DomainName,
-    since: Timestamp,
     old: VerificationCase,
     started: VerificationCase,
 }
 
-fn waiting_case(
-    db: &impl Read,
-    notice: &MailNotice,
-    at: Timestamp,
-) -> Result<Option<WaitingCase>, StorageError> {
-    let Some(tld_name) = notice.name.as_ref().and_then(DomainName::parent) else { return Ok(None) };
-    let Some(old) = db.get(&CASE, &(notice.contact, tld_name.clone()))? else { return Ok(None) };
-    let Some(since) = old.unsent_since else { return Ok(None) };
-    let Some(tld) = tld::by_name(db, &tld_name)? else { return Ok(None) };
-
-    let mut started = old.clone();
-    started.end_mail_wait(&tld.policy, at);
-    Ok(Some(WaitingCase { tld: tld_name, since, old, started }))
-}
-
-/// Whether a notice's case waits for a later mail than the one from the time `written`.
-pub(crate) fn is_replaced(
+/// `None`: the case has ended, or a later notice replaces the one from the time `written`.
+fn announced_case(
     db: &impl Read,
     notice: &MailNotice,
     written: Timestamp,
-) -> Result<bool, StorageError> {
-    Ok(waiting_case(db, notice, written)?.is_some_and(|case| written < case.since))
+    at: Timestamp,
+) -> Result<Option<AnnouncedCase>, StorageError> {
+    let Some(tld_name) = notice.name.as_ref().and_then(DomainName::parent) else { return Ok(None) };
+    let Some(old) = db.get(&CASE, &(notice.contact, tld_name.clone()))? else { return Ok(None) };
+    let Some(tld) = tld::by_name(db, &tld_name)? else { return Ok(None) };
+
+    let is_of_another_stage = match notice.kind {
+        MailNoticeKind::Reminder { out } => out != old.is_suspended(),
+        MailNoticeKind::Suspended => !old.is_suspended(),
+        _ => old.is_suspended() && written < old.hold,
+    };
+    if is_of_another_stage || old.unsent_since.is_some_and(|since| written < since) {
+        return Ok(None);
+    }
+
+    let mut started = old.clone();
+    started.end_mail_wait(&tld.policy, at);
+    Ok(Some(AnnouncedCase { tld: tld_name, old, started }))
 }
 
-/// The deadline that a notice starts if it is sent at `at`. `None`: its case doesn't wait.
+/// The deadline that a notice from the time `written` states if it is sent at `at`. `None`: the notice is outdated.
 pub(crate) fn deadline_if_sent(
     db: &impl Read,
     notice: &MailNotice,
+    written: Timestamp,
     at: Timestamp,
 ) -> Result<Option<Timestamp>, StorageError> {
-    let Some(case) = waiting_case(db, notice, at)? else { return Ok(None) };
-    Ok(Some(case.started.deferred(db, &case.tld)?.deadline()))
+    let Some(case) = announced_case(db, notice, written, at)? else { return Ok(None) };
+    let deadline = case.started.deferred(db, &case.tld)?.deadline();
+
+    // A review or a lock can keep a case open past its deadline. A notice from after that still brings a new link.
+    let has_passed_meanwhile = case.old.unsent_since.is_none() && written < deadline && deadline <= at;
+    Ok(if has_passed_meanwhile { None } else { Some(deadline) })
 }
 
 /// The server has taken a notice from the time `written`, or refused its address.
@@ -102,10 +107,10 @@ pub(crate) fn start_deadline(
     notice: &MailNotice,
     written: Timestamp,
 ) -> Result<(), StorageError> {
-    if is_replaced(ctx, notice, written)? {
+    let Some(case) = announced_case(ctx, notice, written, ctx.at)? else { return Ok(()) };
+    if case.old.unsent_since.is_none() {
         return Ok(());
     }
-    let Some(case) = waiting_case(ctx, notice, ctx.at)? else { return Ok(()) };
     let contact = contact::load_linked(ctx, notice.contact)?;
     let key = CaseKey::new(notice.contact, &contact, &case.tld);
     write(ctx, &key, Some(&case.old), Some(&case.started))?;

@@ -1,7 +1,9 @@
 //! Leads from each kind of notice to the subject whose [deadline waits for it](crate::mail::deadlines).
 
 use crate::{
-    Feature, RuleError, Timestamp, contact, disclosure,
+    Feature, RuleError, Timestamp,
+    cases::{self, CaseState, MeasureKind},
+    contact, disclosure,
     engine::{rule::RuleContext, tables::CONTACT},
     mail::{
         MailNotice, MailNoticeKind, MailRecipient,
@@ -11,7 +13,7 @@ use crate::{
 };
 use storage::{Read, StorageError};
 
-/// A notice from the time `written`, with the deadline that it starts if it is sent now. `None`: a later one replaces it.
+/// A notice from the time `written`, with the deadline that holds if it is sent now. `None`: it is outdated.
 pub fn dated(
     db: &impl Read,
     notice: &MailNotice,
@@ -20,15 +22,21 @@ pub fn dated(
     let now = Timestamp(db.header().state_time);
     let until = match notice.kind {
         kind if kind.asks_for_verification() => {
-            if verification::is_replaced(db, notice, written)? {
-                return Ok(None);
-            }
-            verification::deadline_if_sent(db, notice, now)?
+            let deadline = verification::deadline_if_sent(db, notice, written, now)?;
+            return Ok(deadline.map(|until| MailNotice { until: Some(until), ..notice.clone() }));
         }
+        MailNoticeKind::CaseMeasure { case, kind: MeasureKind::Refer } => match cases::by_number(db, case)? {
+            Some(case) if case.state == CaseState::Referred => case.due,
+            _ => return Ok(None),
+        },
         MailNoticeKind::NewAddress => contact::deadline_if_sent(db, notice, now)?,
         MailNoticeKind::LockRequest { .. } => registry_lock::deadline_if_sent(db, notice, now)?,
         MailNoticeKind::Confirm { request } | MailNoticeKind::Objection { request } => {
-            disclosure::deadline_if_sent(db, request, notice.kind, now)?
+            let until = disclosure::deadline_if_sent(db, request, notice.kind, now)?.or(notice.until);
+            if until.is_some_and(|until| until <= now) {
+                return Ok(None);
+            }
+            until
         }
         _ => None,
     };

@@ -13,8 +13,8 @@ use registry::{
     Actor, Command, Refusal, Timestamp,
     contact::{self, ContactData},
     disclosure,
-    engine::event::Event,
-    mail::outbox::{DeliveryResult, MailQueueAction},
+    engine::{event::Event, scheduler::mail_deadlines::dated},
+    mail::outbox::{self, DeliveryResult, MailQueueAction, OutboxItem},
     poll::message::PollMessage,
     registry_lock::{self, NewLockChange},
     tld::{PendingState, Policy, VerifyBy},
@@ -82,6 +82,29 @@ fn a_mail_that_is_refused_or_dropped_starts_nothing_and_is_written_again() {
     record_mails(&fixture, &DeliveryResult::NoMailbox);
     assert_eq!(case(&fixture).unsent_since, None);
     assert_eq!(case(&fixture).hold, day(40));
+}
+
+/// The deadline that the next mail states if it is sent now. `None`: it is dropped.
+fn stated_deadline(fixture: &Fixture) -> Option<Timestamp> {
+    let view = fixture.view();
+    let next = outbox::next_in_journal(&view, outbox::load_cursor(&view).unwrap().next).unwrap().unwrap();
+    let OutboxItem::Mail(mail) = next.item else { panic!("{next:?}") };
+    dated(&view, &mail.notices[0], next.at).unwrap().map(|notice| notice.until.unwrap())
+}
+
+#[test]
+fn a_late_reminder_states_the_deadline_that_holds_or_is_dropped() {
+    let fixture = with_case(|policy| policy.verify_remind_days = vec![7]);
+    send_mails(&fixture);
+    run_until(&fixture, day(19));
+    assert_eq!(stated_deadline(&fixture), Some(day(25)));
+
+    fixture.done(&operator().with_reason("a flood"), crate::tld::pause::pause("test", day(40)));
+    assert_eq!(stated_deadline(&fixture), Some(day(40)));
+
+    run_until(&fixture, day(41));
+    assert!(case(&fixture).is_suspended());
+    assert_eq!(stated_deadline(&fixture), None);
 }
 
 #[test]
