@@ -5,6 +5,7 @@ use registry::{
     Command,
     billing::{self, BankImport, Money},
     launch::{self, AuctionAllocate},
+    mail::registrar_address::{self, RegistrarAddress},
     registrar,
 };
 use std::collections::BTreeMap;
@@ -53,10 +54,15 @@ pub(crate) fn billing_effects(view: &View, command: &Command) -> Result<Vec<Bill
         Command::InvoiceRemind(remind) => {
             let Some(invoice) = billing::invoice(view, remind.number)? else { return Ok(Vec::new()) };
             let open = Money { units: billing::open_amount(view, &invoice)?, currency: invoice.currency };
-            let email = registrar::by_id(view, invoice.registrar)?.and_then(|found| found.profile.email);
+            let recipient =
+                match registrar_address::find(view, invoice.registrar, registry::view::state_time(view))? {
+                    Some(RegistrarAddress::Profile(email)) => email,
+                    Some(RegistrarAddress::Owner { user, .. }) => user,
+                    None => String::new(),
+                };
             vec![
                 plain("registrar", &invoice.buyer.name),
-                plain("email", &email.unwrap_or_default()),
+                plain("email", &recipient),
                 plain("invoice", &remind.number),
                 plain("amount", &open),
             ]

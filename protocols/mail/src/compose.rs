@@ -17,6 +17,7 @@ use registry::{
         MailNotice, MailNoticeKind, MailRecipient, outbox,
         outbox::{Addressee, DueMail, OutboxItem},
         registrant_link::RegistrantLink,
+        registrar_address,
     },
     registrar, verification,
     verification::{Claims, LinkPurpose},
@@ -181,7 +182,7 @@ fn registrant_mail(
         }
         Addressee::Requester(petition) => MailLanguage::from_tag(&petition.language),
         Addressee::Person(person) => MailLanguage::from_tag(&person.language),
-        Addressee::Registrar(profile) => {
+        Addressee::Registrar { profile, .. } => {
             MailLanguage::from_country(profile.address.as_ref().map_or("", |address| &address.country))
         }
     };
@@ -200,7 +201,10 @@ fn registrant_mail(
 
     let to = match &reader {
         Addressee::Registrant(_) if registry::repository::is_sandbox(view)? => {
-            sponsor_address(view, &mut notices)?
+            match sponsor_address(view, keys, &mut notices)? {
+                Ok(address) => address,
+                Err(reason) => return Ok(Err(reason)),
+            }
         }
         _ => Some(reader.address().to_owned()),
     };
@@ -235,7 +239,11 @@ fn registrant_mail(
 
 /// A sandbox writes to a contact's sponsor, because test data often has the addresses of strangers. Contacts of several
 /// registrars can share an address: only the first one's notices stay.
-fn sponsor_address(view: &View, notices: &mut Vec<&MailNotice>) -> Result<Option<String>, StorageError> {
+fn sponsor_address(
+    view: &View,
+    keys: &Keys,
+    notices: &mut Vec<&MailNotice>,
+) -> Result<Result<Option<String>, SealError>, RuleError> {
     let mut first = None;
     for notice in std::mem::take(notices) {
         if let Some(contact) = view.get(&registry::engine::tables::CONTACT, &notice.contact)?
@@ -244,8 +252,7 @@ fn sponsor_address(view: &View, notices: &mut Vec<&MailNotice>) -> Result<Option
             notices.push(notice);
         }
     }
-    let sponsor = first.map(|id| registry::registrar::by_id(view, id)).transpose()?.flatten();
-    Ok(sponsor.and_then(|sponsor| sponsor.profile.email))
+    first.map_or(Ok(Ok(None)), |id| registrar_address::open(view, keys, id))
 }
 
 /// `now` is when the mail is sent, which may be long after the alert.

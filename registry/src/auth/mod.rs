@@ -126,7 +126,7 @@ impl User {
         Ok(!self.has_counted && self.credential_keys().is_empty() && sign_in::is_invited(db, &self.name)?)
     }
 
-    fn can_invite(&self, db: &impl Read, at: Timestamp) -> Result<bool, StorageError> {
+    pub(crate) fn can_invite(&self, db: &impl Read, at: Timestamp) -> Result<bool, StorageError> {
         Ok(self.is_active(at) && self.has_permission(db, Permission::UserManage)?)
     }
 

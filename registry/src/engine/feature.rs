@@ -288,6 +288,7 @@ features! {
          objection periods, grace periods, a sunrise and a landrush. A test registry has no outages.";
     DeadlinesAwaitMail = 10, "A deadline that a mail announces starts when the mail server takes that mail.";
     MailOutlastsOutages = 10, "A refused mail is tried for 90 days instead of five, and dropped mails are counted.";
+    OwnersGetRegistrarMail = 10, "Mail for a registrar without an address in its profile goes to its owner.";
     UnfreezeDeletesWebhooks = 10, "Lifting a freeze with a new password deletes the registrar's webhook endpoints.";
     ReservationsKeepNotes = 10, "A name that is reserved or blocked without a note keeps the note that it has.";
     OperationsNamesReserved = 10, "With `icann = true`, the names nic, rdds, whois and www are reserved for staff.";

@@ -9,6 +9,7 @@ pub mod outbox;
 mod recipient_quota;
 pub mod registrant_link;
 pub mod registrant_message;
+pub mod registrar_address;
 
 pub use recipient_quota::RecipientQuota;
 pub(crate) use recipient_quota::{has_room_for_message, next_task, run_task, send_or_queue, spend_quota};
@@ -48,7 +49,7 @@ pub enum MailRecipient {
     Former { handle: String, data: Sealed },
     /// Whoever asked for the disclosure of data, by the number of the request.
     Requester { request: DisclosureId },
-    /// The address in a registrar's profile.
+    /// A registrar, at its [`registrar_address`].
     Registrar { id: RegistrarId },
     /// A user of the control panel.
     User { name: String },
@@ -225,7 +226,7 @@ pub fn to_requester(ctx: &mut RuleContext<'_>, notice: MailNotice) {
     ctx.emit(Event::Mail(Box::new(Mail { address: ValueHash::default(), notices: vec![notice] })));
 }
 
-/// Points a registrar to a message that it must not miss, if its profile has an address. It may have no poll client.
+/// Points a registrar to a message that it must not miss, if it has an address. It may have no poll client.
 pub(crate) fn to_registrar(
     ctx: &mut RuleContext<'_>,
     id: RegistrarId,
@@ -236,7 +237,7 @@ pub(crate) fn to_registrar(
     send_or_queue(ctx, (key, key), notice).map(drop)
 }
 
-/// Sends an invoice to a registrar, if its profile has an address. Each has a mail of its own, whatever the quota.
+/// Sends an invoice to a registrar, if it has an address. Each has a mail of its own, whatever the quota.
 pub(crate) fn send_invoice(
     ctx: &mut RuleContext<'_>,
     id: RegistrarId,
@@ -257,19 +258,12 @@ pub(crate) fn to_registrar_at_once(
     Ok(())
 }
 
-/// `None`: its profile has no address.
+/// `None`: it has no address.
 pub(crate) fn registrar_notice(
     ctx: &RuleContext<'_>,
     id: RegistrarId,
     kind: MailNoticeKind,
 ) -> Result<Option<MailNotice>, StorageError> {
-    Ok(registrar::by_id(ctx, id)?.and_then(|found| found.profile.email).map(|_| MailNotice {
-        to: MailRecipient::Registrar { id },
-        contact: ContactId::NONE,
-        kind,
-        name: None,
-        names: 0,
-        registrar: None,
-        until: None,
-    }))
+    let address = registrar_address::find(ctx, id, ctx.at)?;
+    Ok(address.map(|_| MailNotice::new(MailRecipient::Registrar { id }, kind)))
 }

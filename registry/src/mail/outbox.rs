@@ -21,7 +21,7 @@ use crate::{
         rule::{Rule, RuleContext},
         tables::{CONTACT, JOURNAL, OUTBOX, OUTBOX_CURSOR},
     },
-    mail::{Mail, MailNotice, MailRecipient},
+    mail::{Mail, MailNotice, MailRecipient, registrar_address},
     registrar::{self, RegistrarProfile},
     repository,
     types::time::{Timestamp, day_of},
@@ -486,7 +486,10 @@ pub enum Addressee {
     Registrant(Box<ContactData>),
     /// Whoever asked for the disclosure of data.
     Requester(DisclosureApplication),
-    Registrar(Box<RegistrarProfile>),
+    Registrar {
+        email: String,
+        profile: Box<RegistrarProfile>,
+    },
     /// A reporter or a lock contact.
     Person(document::Person),
 }
@@ -497,7 +500,7 @@ impl Addressee {
             Addressee::Registrant(data) => &data.email,
             Addressee::Requester(application) => &application.email,
             Addressee::Person(person) => &person.email,
-            Addressee::Registrar(profile) => profile.email.as_deref().unwrap_or_default(),
+            Addressee::Registrar { email, .. } => email,
         }
     }
 }
@@ -569,15 +572,15 @@ fn open_addressee(
             let to = if follows { &MailRecipient::registrant(&contact) } else { &notice.to };
             to.find(&contact).map_or(Ok(None), |(sealed, _)| open(&contact.handle, sealed))
         }
-        MailRecipient::Registrar { id } => {
-            let found = registrar::by_id(view, *id)?.filter(|found| found.profile.email.is_some());
-            Ok(found.map(|found| Addressee::Registrar(Box::new(found.profile))))
-        }
-        MailRecipient::AbuseContact { registrar: id } => {
-            let profile = registrar::by_id(view, *id)?.map(|found| found.profile);
-            let profile = profile
-                .map(|it| RegistrarProfile { email: it.abuse_email.clone().or(it.email.clone()), ..it });
-            Ok(profile.filter(|it| it.email.is_some()).map(|it| Addressee::Registrar(Box::new(it))))
+        MailRecipient::Registrar { id } | MailRecipient::AbuseContact { registrar: id } => {
+            let Some(profile) = registrar::by_id(view, *id)?.map(|found| found.profile) else {
+                return Ok(Ok(None));
+            };
+            let email = match (&notice.to, &profile.abuse_email) {
+                (MailRecipient::AbuseContact { .. }, Some(email)) => Ok(Some(email.clone())),
+                _ => registrar_address::open(view, keys, *id)?,
+            };
+            email.map(|email| email.map(|email| Addressee::Registrar { email, profile: Box::new(profile) }))
         }
         MailRecipient::Person { document: id } => {
             let opened =

@@ -44,7 +44,7 @@ pub fn of_staff(ctx: &RequestContext, inbox: &mut Inbox<'_>) -> Result<(), PageE
             && billing::last_reminder(&ctx.view, invoice.number)?
                 .is_none_or(|at| at.plus_ms(REMIND_AGAIN_MS) <= now)
             && let Some(buyer) = registrar::by_id(&ctx.view, invoice.registrar)?
-            && buyer.profile.email.is_some()
+            && registry::mail::registrar_address::find(&ctx.view, invoice.registrar, now)?.is_some()
         {
             let details = format!("{} · {}", buyer.profile.name, format_money(invoice.currency, open));
             overdue.push((

@@ -100,8 +100,9 @@ pub async fn review(ctx: RequestContext) -> PageResult {
 
 /// Tells staff if the registrar can't be mailed about its freeze.
 pub fn review_warning(ctx: &RequestContext, handle: &str) -> Result<Option<Block>, PageError> {
-    let (_, registrar) = registrar::by_handle(&ctx.view, handle)?.ok_or(PageError::NotFound)?;
-    let is_needed = ctx.is_staff() && registrar.profile.email.is_none();
+    let (id, _) = registrar::by_handle(&ctx.view, handle)?.ok_or(PageError::NotFound)?;
+    let address = registry::mail::registrar_address::find(&ctx.view, id, ctx.state_time())?;
+    let is_needed = ctx.is_staff() && address.is_none();
     Ok(is_needed.then(|| Alert::new(Severity::Warn, ctx.t("freeze-no-address")).into()))
 }
 

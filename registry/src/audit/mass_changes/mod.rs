@@ -19,7 +19,7 @@ use crate::{
         journal::JournalRow,
         tables::DELEGATION_CHANGES,
     },
-    mail::{Mail, MailNotice, MailNoticeKind, MailRecipient},
+    mail::{Mail, MailNotice, MailNoticeKind, MailRecipient, registrar_address},
     registrar,
 };
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
@@ -164,7 +164,7 @@ pub(crate) fn count_row(tx: &mut Tx, row: &JournalRow) -> Result<Vec<Event>, Sto
             burst = burst.or(new.add(row.at, kind, count, is_lasting));
         }
         if let Some((since, changes)) = burst {
-            events.extend(alarm_events(&*tx, id, since, changes)?);
+            events.extend(alarm_events(&*tx, id, since, changes, row.at)?);
         }
         match &old {
             Some(old) => tx.replace(&DELEGATION_CHANGES, &id, old, &new)?,
@@ -179,11 +179,12 @@ fn alarm_events(
     id: RegistrarId,
     since: Timestamp,
     changes: u32,
+    at: Timestamp,
 ) -> Result<Vec<Event>, StorageError> {
     let Some(found) = registrar::by_id(db, id)? else { return Ok(Vec::new()) };
     let alert = StaffAlert::MassChange { registrar: found.handle, since, delegations: changes };
     let mut events = vec![Event::StaffAlert(Box::new(alert))];
-    if found.profile.email.is_some() {
+    if registrar_address::find(db, id, at)?.is_some() {
         // It must not wait for the address's quota. Each kind has at most one in an hour, unless staff close one.
         let notice = MailNotice::new(MailRecipient::Registrar { id }, MailNoticeKind::MassChange { since });
         events.push(Event::Mail(Box::new(Mail {

@@ -90,7 +90,7 @@ pub fn random(number: usize, object: usize, view: &View) -> (Actor, Command) {
     }
 }
 
-fn email(user: &str, address: &str) -> Option<Sealed> {
+pub fn email(user: &str, address: &str) -> Option<Sealed> {
     Some(seal_email(keys().for_repository("main"), user, [1; 12], address).unwrap())
 }
 

@@ -3,6 +3,7 @@
 mod deadlines;
 mod outbox;
 pub mod registrant_message;
+mod registrar_address;
 
 use crate::fixture::Fixture;
 use registry::{
