@@ -10,9 +10,11 @@ use crate::{
     domain, duties,
     engine::{
         conditional::Conditional,
-        tables::{BRANDING, DESTINATION, MAINTENANCE, PROVIDER, REPOSITORY, SELLER},
+        tables::{BRANDING, CONTACT, DESTINATION, MAINTENANCE, PROVIDER, REPOSITORY, SELLER},
     },
-    host, registrar,
+    host,
+    launch::{self, Decision},
+    registrar,
 };
 use ring::digest::{SHA256, digest};
 use serde::{Deserialize, Serialize};
@@ -52,6 +54,12 @@ impl RecordVersion {
                 let Ok(name) = DomainName::parse(&update.name) else { return Ok(None) };
                 hash(&host::by_name(db, &name)?.map(|(_, it)| it.row))
             }
+            Command::ApplicationDecide(decide) if decide.decision != Decision::Reject => {
+                return of_applications(db, [decide.id]);
+            }
+            Command::AuctionAllocate(auction) => {
+                return of_applications(db, auction.winners.iter().map(|winner| winner.id));
+            }
             _ => return Ok(None),
         }))
     }
@@ -60,6 +68,23 @@ impl RecordVersion {
     pub fn for_log(db: &impl Read, command: &Command) -> Result<Option<RecordVersion>, StorageError> {
         if Feature::RecordVersions.is_on(db)? { RecordVersion::of(db, command) } else { Ok(None) }
     }
+}
+
+/// An application keeps its ID when its registrar puts in another registrant.
+fn of_applications(
+    db: &impl Read,
+    ids: impl IntoIterator<Item = u64>,
+) -> Result<Option<RecordVersion>, StorageError> {
+    if !Feature::DecisionsKeepTheirTarget.is_on(db)? {
+        return Ok(None);
+    }
+    let mut versions = Vec::new();
+    for id in ids {
+        let Some(application) = launch::by_id(db, id)? else { continue };
+        let registrant = application.domain.registrant.map(|id| db.get(&CONTACT, &id)).transpose()?.flatten();
+        versions.push((application.domain.row, registrant.map(|contact| contact.hashes)));
+    }
+    Ok(Some(hash(&versions)))
 }
 
 /// Versions are stored, so a later field must add no bytes while it has its default.

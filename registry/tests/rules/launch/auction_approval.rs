@@ -4,7 +4,7 @@ use super::*;
 use crate::{
     auth::{
         four_eyes_approval::{approve, assert_waits, with_staff},
-        users::{set_approval, staff},
+        users::{grant, request_as_ada, set_approval, staff},
     },
     billing::scenarios::seller,
     reports::monthly,
@@ -69,4 +69,16 @@ fn one_approval_allocates_all_winners() {
     monthly::count(&fixture);
     let cells = monthly::cells(&fixture, "2026-01");
     assert_eq!(cells.iter().filter(|cell| cell.ends_with(" net-adds-1-yr 1")).count(), 2, "{cells:?}");
+}
+
+#[test]
+fn an_approval_ends_if_its_application_is_changed() {
+    let (fixture, [a, ..]) = contested();
+    let commands = [allocate("a.example", a[0], ""), auction(&[("a.example", a[0], "")])];
+    let numbers = commands.map(|command| request_as_ada(&fixture, command));
+    let update = DomainUpdate { authinfo: Some(strong()), ..DomainUpdate::default() };
+    fixture.done(&ALPHA, change("a.example", a[0], update));
+    for number in numbers {
+        assert_eq!(fixture.refused(&staff("bob"), grant(number)).reason(), "approval_invalid");
+    }
 }
