@@ -30,18 +30,19 @@ async fn the_inbox_names_the_source_and_leads_to_the_approval() {
         .change_policy("example", |old| Policy { dns: DnsPolicy { servers, ..DnsPolicy::default() }, ..old });
 
     let update = |n: usize| DomainUpdate { name: format!("n{n}.example"), ..DomainUpdate::default() };
-    for n in 0..11 {
+    for n in 0..12 {
         harness.operate(Harness::create_domain(&format!("n{n}.example"), "alpha"));
         let mut delegate = update(n);
         delegate.add.hosts = NameServers::Objects(vec!["ns1.alpha-dns.example".into()]);
         harness.run_ok(&alpha, Command::DomainUpdate(Box::new(delegate)));
     }
     publish(&harness);
-    for n in 0..11 {
+    let hold = |n: usize| {
         let mut hold = update(n);
         hold.add.statuses = vec!["clientHold".into()];
         harness.run_ok(&alpha, Command::DomainUpdate(Box::new(hold)));
-    }
+    };
+    (0..11).for_each(hold);
     publish(&harness);
 
     let path = "/zones/example/withheld";
@@ -55,7 +56,15 @@ async fn the_inbox_names_the_source_and_leads_to_the_approval() {
     let page = harness.get("alpha-owner", "/domains/n0.example").await;
     assert_has(&page, &["The registrar put this domain on hold", "The domain still resolves"]);
 
-    let review = harness.post("operator", path, &[("approve", "true"), ("reason", "intended")]).await;
+    // A review holds only for the removals that were withheld then.
+    let approval = [("approve", "true"), ("reason", "intended")];
+    let review = harness.post("operator", path, &approval).await;
+    hold(11);
+    publish(&harness);
+    assert_has(&confirm(&harness, "operator", &review).await, &["changed after you reviewed"]);
+    assert_has(&harness.get("operator", "/").await, &["Names of alpha: 12"]);
+
+    let review = harness.post("operator", path, &approval).await;
     assert_eq!(confirm(&harness, "operator", &review).await.status, 303);
     publish(&harness);
     assert_has(&harness.get("alpha-owner", "/domains/n0.example").await, &[">not published"]);

@@ -15,10 +15,15 @@ use crate::{
     host,
     launch::{self, Decision},
     registrar,
+    zone::{self, ZoneDecide, ZoneDecision},
 };
 use ring::digest::{SHA256, digest};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 use storage::{Read, StorageError, codec};
+
+/// How many withheld names a version covers. Beyond that only their number counts, because a rule must not read millions.
+const WITHHELD_HASHED_MAX: usize = 50_000;
 
 /// A hash that stays equal until the record is created, changed or deleted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -60,6 +65,7 @@ impl RecordVersion {
             Command::AuctionAllocate(auction) => {
                 return of_applications(db, auction.winners.iter().map(|winner| winner.id));
             }
+            Command::ZoneDecide(decide) => return of_withheld_removals(db, decide),
             _ => return Ok(None),
         }))
     }
@@ -85,6 +91,21 @@ fn of_applications(
         versions.push((application.domain.row, registrant.map(|contact| contact.hashes)));
     }
     Ok(Some(hash(&versions)))
+}
+
+/// More removals can be withheld while somebody decides to publish those that they have read.
+fn of_withheld_removals(db: &impl Read, decide: &ZoneDecide) -> Result<Option<RecordVersion>, StorageError> {
+    let releases = matches!(decide.decision, ZoneDecision::Approve | ZoneDecision::Release(_));
+    if !releases || !Feature::DecisionsKeepTheirTarget.is_on(db)? {
+        return Ok(None);
+    }
+    let Ok(name) = DomainName::parse(&decide.zone) else { return Ok(None) };
+    let Some(zone) = zone::by_name(db, &name)? else { return Ok(None) };
+
+    let counts: BTreeMap<_, _> = decide.decision.released(&zone).collect();
+    let mut names = zone::withheld_after(db, &zone, None, WITHHELD_HASHED_MAX)?;
+    names.retain(|(_, source)| counts.contains_key(source));
+    Ok(Some(hash(&(counts, names))))
 }
 
 /// Versions are stored, so a later field must add no bytes while it has its default.

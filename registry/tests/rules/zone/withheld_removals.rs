@@ -1,12 +1,16 @@
 //! The zone's guard withholds only the removals of their sources, and a name's state says so.
 
 use crate::{
+    auth::{
+        four_eyes_approval::with_staff,
+        users::{grant, request_as_ada, staff},
+    },
     fixture::*,
     refusals::domain_lifecycle::{delete, restore, statuses},
     zone::publication::{decide, dns, publish, published, start},
 };
 use registry::{
-    Actor, Command, RegistrarId,
+    Actor, Command, Refusal, RegistrarId,
     domain::{DomainCreate, DomainUpdate, NameCondition, RestoreOp, name_state},
     engine::{event::Event, tables::JOURNAL},
     integrity,
@@ -232,4 +236,29 @@ fn a_registrar_is_told_and_staff_release_one_source() {
     assert_eq!(withheld(&fixture), [(RemovalSource::Staff, 30)]);
     assert_eq!(notices()[1..], [(RegistrarId(3), 30, true)]);
     assert_eq!(fixture.refused(&operator(), release()).reason(), "zone_state");
+}
+
+#[test]
+fn an_approval_ends_if_other_removals_are_withheld() {
+    for decision in [ZoneDecision::Approve, ZoneDecision::Release(OF_ALPHA)] {
+        let (fixture, mut follower) = start(60);
+        let fixture = with_staff(fixture);
+        hold_by_alpha(&fixture, 0..30);
+        publish(&fixture, &mut follower);
+        let number = request_as_ada(&fixture, decide("example", decision));
+
+        // Their number stays the same.
+        fixture.done(&ALPHA, statuses("n0.example", &[], &["clientHold"]));
+        hold_by_alpha(&fixture, 30..31);
+        publish(&fixture, &mut follower);
+        assert_eq!(withheld(&fixture), [(OF_ALPHA, 30)]);
+        let refusal = fixture.refused(&staff("bob"), grant(number));
+        assert!(matches!(refusal, Refusal::ApprovalInvalid { .. }), "{refusal}");
+
+        // The publication of other changes outdates nothing.
+        let number = request_as_ada(&fixture, decide("example", decision));
+        register(&fixture, &BETA, "honest.example");
+        publish(&fixture, &mut follower);
+        fixture.done(&staff("bob"), grant(number));
+    }
 }
