@@ -207,12 +207,18 @@ pub(super) fn grant(
     };
     let copy = copy.filter(is_matching_copy).ok_or(RuleError::Superseded)?;
 
-    request.documents.copy = Some(copy.sealed.clone());
-    close(ctx, number, request, DisclosureState::Granted, deciders)?;
-
     let is_silent =
         request.wants_secrecy && request.terms.as_ref().is_some_and(|t| t.tell == NotifyWhen::Later);
     let quiet_period_ms = i64::from(repository::load(ctx)?.settings.quiet_days) * 24 * HOUR_MS;
+    // The request can be older than the feature, or than the setting.
+    let tells_at_once = !is_silent || quiet_period_ms == 0;
+    if request.wants_secrecy && tells_at_once && Feature::SecrecyIsKeptOrRefused.is_on(ctx)? {
+        return Err(Refusal::SecrecyUnavailable.into());
+    }
+
+    request.documents.copy = Some(copy.sealed.clone());
+    close(ctx, number, request, DisclosureState::Granted, deciders)?;
+
     let notification_time = if is_silent { ctx.at.plus_ms(quiet_period_ms) } else { ctx.at };
     if let Some(answer) = &mut request.decision {
         (answer.fields, answer.registrant, answer.notify_at, answer.is_notified) =

@@ -293,7 +293,7 @@ features! {
     ReservationsKeepNotes = 10, "A name that is reserved or blocked without a note keeps the note that it has.";
     OperationsNamesReserved = 10, "With `icann = true`, the names nic, rdds, whois and www are reserved for staff.";
     RegistrarsKeepAnOwner = 10, "The last of a registrar's users who can manage users can't give that up.";
-    SecrecyIsKeptOrRefused = 10, "A disclosure request that asks for secrecy is refused if its legal basis allows none.";
+    SecrecyIsKeptOrRefused = 10, "A disclosure request that asks for secrecy is refused, and never granted, if its legal basis allows none.";
     DecisionsKeepTheirTarget = 10,
         "A disclosure, a review of claims, an approval and a request for a registry lock hold only for the objects and \
          the data that their authors saw.";

@@ -510,4 +510,12 @@ fn secrecy_that_would_not_be_kept_is_refused() {
     let settings = RepositorySettings { quiet_days: 0, ..RepositorySettings::default() };
     fixture.operate(Command::SettingsSet(Box::new(SettingsSet { settings })));
     assert_outcome(Some(Refusal::SecrecyUnavailable));
+
+    // A request that was accepted before can only be rejected now.
+    let view = fixture.view();
+    let mut requests = view.range(&DISCLOSURE, ..).map(Result::unwrap);
+    let (number, open) = requests.find(|(_, request)| request.decision.is_none()).unwrap();
+    let grant = decision_on(&view, (number, &open), NAME, false);
+    assert_eq!(fixture.refused(&staff_user("maria"), grant), Refusal::SecrecyUnavailable);
+    fixture.done(&staff_user("maria"), refuse(number));
 }
