@@ -290,6 +290,7 @@ features! {
     MailOutlastsOutages = 10, "A refused mail is tried for 90 days instead of five, and dropped mails are counted.";
     OwnersGetRegistrarMail = 10, "Mail for a registrar without an address in its profile goes to its owner.";
     UnfreezeDeletesWebhooks = 10, "Lifting a freeze with a new password deletes the registrar's webhook endpoints.";
+    UnfreezeStopsTransfers = 10, "After a freeze is lifted with a new password, a transfer from before it needs an approval.";
     ReservationsKeepNotes = 10, "A name that is reserved or blocked without a note keeps the note that it has.";
     OperationsNamesReserved = 10, "With `icann = true`, the names nic, rdds, whois and www are reserved for staff.";
     RegistrarsKeepAnOwner = 10, "The last of a registrar's users who can manage users can't give that up.";

@@ -67,6 +67,7 @@ impl ImportedRegistrar {
             freeze_index: None,
             write_budget: None,
             session_resets: None,
+            credentials_replaced: None,
             row: ctx.row,
         };
         new.open_in_sandbox(ctx)?;

@@ -283,6 +283,7 @@ mod tests {
             freeze_index: None,
             write_budget: None,
             session_resets: None,
+            credentials_replaced: None,
             billing: Default::default(),
             row: (0, 0),
         }

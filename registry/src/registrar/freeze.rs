@@ -151,6 +151,9 @@ impl Rule for RegistrarUnfreeze {
             // A freeze from before feature level 8 was not counted.
             new.end_epp_sessions(ctx)?;
         }
+        if self.password.is_some() && Feature::UnfreezeStopsTransfers.is_on(ctx)? {
+            new.credentials_replaced = Some(ctx.at);
+        }
         write(ctx, id, Some(&old), &mut new)?;
         if self.password.is_some() {
             api_token::revoke_all(ctx, id)?;

@@ -106,9 +106,12 @@ impl Transfer {
         })
     }
 
-    /// How a pending transfer would end if its deadline were now. Nothing leaves a frozen registrar.
+    /// How a pending transfer would end if its deadline were now. Nothing leaves a frozen registrar. Nor does what was
+    /// requested before its credentials were replaced, because a thief may have set the authInfo.
     pub fn at_deadline(&self, db: &impl Read) -> Result<(TransferStatus, TransferEndCause), StorageError> {
-        Ok(match registrar::is_frozen(db, self.losing)? {
+        let replaced = registrar::by_id(db, self.losing)?.and_then(|losing| losing.credentials_replaced);
+        let is_suspect = replaced.is_some_and(|replaced| self.requested < replaced);
+        Ok(match is_suspect || registrar::is_frozen(db, self.losing)? {
             true => (TransferStatus::ServerCancelled, TransferEndCause::Lock),
             false => (self.unanswered, TransferEndCause::Deadline),
         })

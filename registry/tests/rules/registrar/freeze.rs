@@ -133,6 +133,29 @@ fn only_a_freeze_cancels_pending_transfers_at_their_deadline() {
     }
 }
 
+#[test]
+fn replaced_credentials_cancel_earlier_transfers_at_their_deadline() {
+    for (replaces, expected) in
+        [(true, TransferStatus::ServerCancelled), (false, TransferStatus::ServerApproved)]
+    {
+        let fixture = with_authinfo();
+        let [before, after] = requests();
+        fixture.done(&BETA, before);
+        fixture.operate(freeze("alpha"));
+        fixture.advance(DAY);
+        fixture.operate(unfreeze("alpha", replaces));
+        fixture.done(&BETA, after);
+        fixture.advance(6 * DAY);
+        fixture.tick(100);
+
+        let view = fixture.view();
+        let domain = domain::find_effective(&view, &name("a.example")).unwrap().unwrap();
+        assert_eq!(domain.transfer.unwrap().status, expected);
+        let (_, contact) = contact::find_effective(&view, "sh-1").unwrap().unwrap();
+        assert_eq!(contact.transfer.unwrap().status, TransferStatus::ServerApproved);
+    }
+}
+
 fn mails(fixture: &Fixture) -> Vec<MailNoticeKind> {
     let events = fixture.events();
     let kinds = events.iter().filter_map(|event| match event {
