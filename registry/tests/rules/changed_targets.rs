@@ -3,7 +3,8 @@
 use crate::{
     auth::{
         four_eyes_approval::with_staff,
-        users::{grant, request_as_ada, staff},
+        sign_in::{accept, invite, invite_new, link, use_link},
+        users::{grant, remove_user, request_as_ada, staff},
     },
     cases::{act, lock_act, new_case, open_case, order, people, request_lock, respond},
     disclosure::{letter, submit, with_disclosure_staff, with_objections},
@@ -17,6 +18,8 @@ use crate::{
 };
 use registry::{
     Actor, Command, Refusal,
+    auth::{Role, sign_in::UserLinkKind},
+    billing::{TokenCreate, TokenHash, TokenTerms},
     cases::{CaseAction, Category, Measure},
     contact::{self, ContactData, ContactDelete, ContactReveal},
     disclosure::{DisclosureConfirm, DisclosureReveal, DisclosureState},
@@ -317,5 +320,42 @@ fn a_requested_lock_is_not_for_the_next_registrant() {
         let confirmation = respond(&fixture, SHOP, 0, true);
         change(&fixture);
         assert_eq!(fixture.refused(&Actor::System, confirmation), Refusal::LinkInvalid);
+    }
+}
+
+#[test]
+fn an_invitation_opens_no_later_account() {
+    let fixture = Fixture::new();
+    let acceptance = || use_link("max", link(&fixture, "max", UserLinkKind::Invitation).serial, accept(true));
+    fixture.operate(invite_new("max", Role::Support));
+    let first = acceptance();
+    fixture.operate(invite("max", None, None));
+    assert_eq!(fixture.refused(&Actor::System, first), Refusal::LinkInvalid);
+
+    let second = acceptance();
+    fixture.operate(remove_user("max"));
+    fixture.refused(&operator(), invite_new("max", Role::Administrator));
+    fixture.refused(&Actor::System, second);
+}
+
+#[test]
+fn nobody_else_gets_the_clid_or_the_tld_of_an_allocation_token() {
+    let fixture = Fixture::new();
+    fixture.operate(create_registrar(registrar("delta")));
+    fixture.operate(reserve_label("bank", ReservationType::Token));
+    fixture.operate(Command::TokenCreate(Box::new(TokenCreate {
+        hash: TokenHash::new("open"),
+        tld: "example".into(),
+        terms: TokenTerms { labels: vec!["bank".into()], ..TokenTerms::default() },
+        registrars: vec!["delta".into()],
+        uses: 1,
+    })));
+
+    for deletion in [
+        Command::RegistrarDelete(RegistrarDelete { handle: "delta".into() }),
+        Command::TldDelete(TldDelete { name: "example".into() }),
+    ] {
+        let refusal = fixture.refused(&operator(), deletion);
+        assert!(refusal.to_string().contains("allocation token"), "{refusal}");
     }
 }
