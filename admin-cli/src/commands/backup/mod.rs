@@ -471,16 +471,18 @@ pub fn render_bootstrap(
     let RestoredCluster { cluster, first, renumbered, index, time, digest, warnings, .. } = bootstrapped;
     let lost = RestoreLossReport::new(bootstrapped, false);
     let loss = lost.as_ref().map(RestoreLossReport::text).unwrap_or_default();
-    let changes: Vec<String> =
-        renumbered.iter().map(|(old, new)| format!("[node.{old}] is now [node.{new}]")).collect();
+    let changed = renumbered.iter().filter(|(old, new)| old != new);
+    let changes = Vec::from_iter(changed.map(|(old, new)| format!("[node.{old}] is now [node.{new}]")));
+    let updated = if changes.is_empty() {
+        String::new()
+    } else {
+        format!("Updated {}: {}.\n", config.display(), changes.join(", "))
+    };
 
     let mut text = format!(
         "{before}{loss}The new cluster {} goes on after entry {index} of {time} (digest {digest}).\n\
-         Updated {}: {}.\n\
-         Start node {first}, which has the data:\n{}",
+         {updated}Start node {first}, which has the data:\n{}",
         cluster.cluster_id,
-        config.display(),
-        changes.join(", "),
         rejoin_steps::start(config, *first)
     );
 
