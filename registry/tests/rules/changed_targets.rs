@@ -24,7 +24,7 @@ use registry::{
     contact::{self, ContactData, ContactDelete, ContactReveal},
     disclosure::{DisclosureConfirm, DisclosureReveal, DisclosureState},
     domain::DomainCreate,
-    host::HostDelete,
+    host::{HostDelete, HostUpdate},
     registrar::RegistrarDelete,
     registry_lock::{LockAction, NewLockChange},
     tld::{DataModel, PendingState, ReservationType, TldDelete},
@@ -280,6 +280,63 @@ fn an_approval_ends_if_a_host_that_it_names_is_replaced() {
         fixture.done(&BETA, create(domain("hoster.example")));
         fixture.done(&BETA, create_host(host, &["208.77.190.197"]));
     });
+}
+
+const HOST: &str = "ns.hoster.example";
+
+fn with_host() -> Fixture {
+    let fixture = with_shop().with_domain("hoster.example");
+    fixture.done(&ALPHA, create_host(HOST, &["208.77.190.196"]));
+    fixture
+}
+
+fn add_address() -> Command {
+    let mut update = HostUpdate { name: HOST.into(), ..HostUpdate::default() };
+    update.add.addresses.push("208.77.190.197".parse().unwrap());
+    Command::HostUpdate(Box::new(update))
+}
+
+fn use_host(name: &str) -> Command {
+    edit_domain(name, |it| it.add.hosts = name_servers(&[HOST]))
+}
+
+#[test]
+fn an_approval_ends_if_a_host_follows_its_domain_to_another_registrar() {
+    for command in [add_address(), use_host(SHOP)] {
+        assert_asked_again(&with_host(), command, |fixture| {
+            fixture.operate(move_domain("hoster.example", "beta"));
+        });
+    }
+}
+
+#[test]
+fn an_approval_ends_if_another_domain_begins_to_use_its_host_or_contact() {
+    assert_asked_again(&with_host(), add_address(), |fixture| {
+        fixture.done(&BETA, create(domain("victim.example")));
+        fixture.done(&BETA, use_host("victim.example"));
+    });
+
+    let fixture = with_shop();
+    assert_asked_again(&fixture, update_contact(&fixture, "reg-1", &person("Nora New")), |fixture| {
+        fixture.done(&ALPHA, create(thick("other.test")));
+    });
+}
+
+#[test]
+fn an_approval_ends_if_a_domain_that_uses_its_host_gets_another_registrar() {
+    let fixture = with_host().with_domain("a.example");
+    fixture.done(&ALPHA, use_host("a.example"));
+    assert_asked_again(&fixture, add_address(), |fixture| {
+        fixture.operate(move_domain("a.example", "beta"));
+    });
+}
+
+#[test]
+fn an_approval_to_use_a_host_lasts_while_others_begin_to_use_it() {
+    let fixture = with_host().with_domain("a.example");
+    let number = request_as_ada(&fixture, use_host(SHOP));
+    fixture.done(&ALPHA, use_host("a.example"));
+    fixture.done(&staff("bob"), grant(number));
 }
 
 #[test]

@@ -2,19 +2,24 @@
 //!
 //! A command has clIDs, handles and names, and each can be deleted and given to somebody else while the command waits.
 //! The versions of the objects that it would change don't show that for the others, such as a new sponsor or registrant.
+//! Nor do they show that a host has followed its domain to another registrar, or that further domains use an object.
 
 use crate::{
-    Command, CommandFamily, DomainName, ObjectKind,
+    Command, CommandFamily, ContactId, DomainName, HostId, ObjectId, ObjectKind, RegistrarId,
     bulk::BulkWork,
     cases::{CaseAction, Measure, MeasureOrder},
     contact::{self, ClaimHashes, ContactRole},
     domain::{self, NameServers},
-    host, registrar,
+    engine::tables::{DOMAIN_CONTACT, DOMAIN_HOST},
+    host, indexes, registrar,
     tld::{self, Policy},
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
-use storage::{Read, StorageError};
+use storage::{Index, Read, StorageError};
+
+/// From this many domains on, only a further registrar counts. Otherwise no review of a busy name server would last.
+const DOMAINS_MAX: usize = 100;
 
 /// A name, and the object that it meant.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -24,6 +29,51 @@ pub struct NameBinding {
     id: u64,
     /// Of a contact, because its registrar can give it the data of somebody else.
     hashes: Option<ClaimHashes>,
+    /// Of a host, because a transfer of its superordinate domain doesn't change its row.
+    sponsor: Option<RegistrarId>,
+    /// Of the host or contact that the command acts on, because a change of it reaches all who use it.
+    usage: Option<Usage>,
+}
+
+/// The domains that use a host or a contact, and their sponsors.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+struct Usage {
+    /// At most [`DOMAINS_MAX`].
+    domains: BTreeSet<DomainName>,
+    sponsors: BTreeSet<RegistrarId>,
+}
+
+impl Usage {
+    fn of(db: &impl Read, binding: &NameBinding) -> Result<Option<Usage>, StorageError> {
+        match binding.kind {
+            ObjectKind::Host => Usage::load(db, &DOMAIN_HOST, HostId(binding.id)).map(Some),
+            ObjectKind::Contact => Usage::load(db, &DOMAIN_CONTACT, ContactId(binding.id)).map(Some),
+            _ => Ok(None),
+        }
+    }
+
+    fn load<I: ObjectId>(
+        db: &impl Read,
+        index: &Index<(I, DomainName)>,
+        id: I,
+    ) -> Result<Usage, StorageError> {
+        let mut usage = Usage::default();
+        for link in db.keys(index, id.name_keys()).take(DOMAINS_MAX) {
+            usage.domains.insert(link?.1);
+        }
+        if indexes::has_objects(db)? {
+            for group in indexes::link_groups(db, index, id)? {
+                usage.sponsors.insert(group?.0.sponsor);
+            }
+        }
+        Ok(usage)
+    }
+
+    fn exceeds(&self, reviewed: &Usage) -> bool {
+        let has_new_domain =
+            reviewed.domains.len() < DOMAINS_MAX && !self.domains.is_subset(&reviewed.domains);
+        has_new_domain || !self.sponsors.is_subset(&reviewed.sponsors)
+    }
 }
 
 impl NameBinding {
@@ -36,13 +86,32 @@ impl NameBinding {
         for command in commands {
             names.add_command(&command.unwrapped());
         }
-        names.0.iter().filter_map(|(kind, name)| resolve(db, *kind, name).transpose()).collect()
+
+        let mut bindings = Vec::new();
+        for key in &names.all {
+            let (kind, name) = key;
+            let Some(mut binding) = resolve(db, *kind, name)? else { continue };
+            if names.targets.contains(key) {
+                binding.usage = Usage::of(db, &binding)?;
+            }
+            bindings.push(binding);
+        }
+        Ok(bindings)
     }
 
     /// Whether one of the names means something else now. The command's rule reports one that means nothing.
     pub fn any_changed(db: &impl Read, bindings: &[NameBinding]) -> Result<bool, StorageError> {
         for binding in bindings {
-            if resolve(db, binding.kind, &binding.name)?.is_some_and(|current| current != *binding) {
+            let Some(current) = resolve(db, binding.kind, &binding.name)? else { continue };
+            if current.id != binding.id
+                || current.hashes != binding.hashes
+                || current.sponsor != binding.sponsor
+            {
+                return Ok(true);
+            }
+            if let Some(reviewed) = &binding.usage
+                && Usage::of(db, binding)?.is_some_and(|usage| usage.exceeds(reviewed))
+            {
                 return Ok(true);
             }
         }
@@ -51,14 +120,20 @@ impl NameBinding {
 }
 
 fn resolve(db: &impl Read, kind: ObjectKind, name: &str) -> Result<Option<NameBinding>, StorageError> {
-    let binding = |id, hashes| NameBinding { kind, name: name.to_owned(), id, hashes };
+    let binding =
+        |id, hashes| NameBinding { kind, name: name.to_owned(), id, hashes, sponsor: None, usage: None };
     Ok(match (kind, DomainName::parse(name)) {
         (ObjectKind::Contact, _) => {
             contact::by_handle(db, name)?.map(|(id, it)| binding(id.0, Some(it.hashes)))
         }
         (ObjectKind::Registrar, _) => registrar::by_handle(db, name)?.map(|(id, _)| binding(id.0, None)),
         (ObjectKind::Domain, Ok(name)) => domain::by_name(db, &name)?.map(|it| binding(it.id.0, None)),
-        (ObjectKind::Host, Ok(name)) => host::by_name(db, &name)?.map(|(id, _)| binding(id.0, None)),
+        (ObjectKind::Host, Ok(name)) => match host::by_name(db, &name)? {
+            Some((id, it)) => {
+                Some(NameBinding { sponsor: Some(it.present_sponsor(db)?), ..binding(id.0, None) })
+            }
+            None => None,
+        },
         (ObjectKind::Tld, Ok(name)) => tld::by_name(db, &name)?.map(|it| binding(it.id.0, None)),
         // The name of a user is never reused, and commands have a role's number.
         _ => None,
@@ -67,19 +142,28 @@ fn resolve(db: &impl Read, kind: ObjectKind, name: &str) -> Result<Option<NameBi
 
 /// Requests for approval store their bindings, so another name for a released command needs a feature.
 #[derive(Default)]
-struct Names(BTreeSet<(ObjectKind, String)>);
+struct Names {
+    all: BTreeSet<(ObjectKind, String)>,
+    /// The hosts and contacts that the commands act on.
+    targets: BTreeSet<(ObjectKind, String)>,
+}
 
 impl Names {
     fn add(&mut self, kind: ObjectKind, names: impl IntoIterator<Item = impl ToString>) {
-        self.0.extend(names.into_iter().map(|name| (kind, name.to_string())));
+        self.all.extend(names.into_iter().map(|name| (kind, name.to_string())));
+    }
+
+    fn add_target(&mut self, kind: ObjectKind, name: String) {
+        self.add(kind, [&name]);
+        self.targets.insert((kind, name));
     }
 
     fn add_command(&mut self, command: &Command) {
         use ObjectKind::{Contact, Domain, Host, Registrar, Tld};
         match command.kind().family() {
             CommandFamily::Domain => self.add(Domain, [command.object()]),
-            CommandFamily::Host => self.add(Host, [command.object()]),
-            CommandFamily::Contact => self.add(Contact, [command.object()]),
+            CommandFamily::Host => self.add_target(Host, command.object()),
+            CommandFamily::Contact => self.add_target(Contact, command.object()),
             CommandFamily::Registrar => self.add(Registrar, [command.object()]),
             _ => {}
         }
