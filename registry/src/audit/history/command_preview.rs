@@ -268,7 +268,7 @@ fn diff_event(after: &Tx, event: &Event) -> Result<Option<ObjectDiff>, StorageEr
         }
         Event::Host { name, change } => {
             let now = host::by_name(after, name)?.map(|(_, host)| host);
-            diff_record::<host::Host>(after, name, change, now)?
+            diff_record::<host::Host>(after, name, &with_present_sponsor(after, change)?, now)?
         }
         Event::Contact { name, change } => {
             let now = contact::by_handle(after, name)?.map(|(_, contact)| contact);
@@ -290,6 +290,21 @@ fn diff_event(after: &Tx, event: &Event) -> Result<Option<ObjectDiff>, StorageEr
         }
         _ => return Ok(None),
     }))
+}
+
+/// The row of a deleted host may still have had the sponsor from before its domain's transfer.
+fn with_present_sponsor(
+    db: &Tx,
+    change: &RecordChange<host::HostPrevious>,
+) -> Result<RecordChange<host::HostPrevious>, StorageError> {
+    let mut change = change.clone();
+    if let RecordChange::Deleted { was, .. } = &mut change
+        && let Some(Some(name)) = &was.superordinate
+        && let Some(domain) = domain::by_name(db, name)?
+    {
+        was.sponsor = Some(domain.sponsor);
+    }
+    Ok(change)
 }
 
 /// A built-in role without a row has its default permissions, so its row neither creates nor deletes it.

@@ -206,7 +206,7 @@ fn entry<R: RecordWithHistory>(
     reader: Tenant,
     link: ChainLink<R>,
 ) -> Result<HistoryEntry, storage::StorageError> {
-    let ChainLink { key, row, before, after, secrets, .. } = link;
+    let ChainLink { key, row, name, before, after, secrets } = link;
     let change_kind = match (&before, &after) {
         (None, _) => ChangeKind::Created,
         (_, None) => ChangeKind::Deleted,
@@ -216,7 +216,15 @@ fn entry<R: RecordWithHistory>(
     let fields = |values: &Option<R::Previous>, key: JournalKey| {
         values.as_ref().map_or(Ok(FieldValues::new()), |values| fields_before(view, values, key))
     };
-    let mut changes = changes(fields(&before, key)?, fields(&after, (key.0, key.1.saturating_add(1)))?);
+    let mut old_fields = fields(&before, key)?;
+    // The row of a deleted host may still have had the sponsor from before its domain's transfer.
+    if R::KIND == ObjectKind::Host
+        && change_kind == ChangeKind::Deleted
+        && let Some(state) = state_before(view, R::KIND, &name, key)?
+    {
+        old_fields = state.fields;
+    }
+    let mut changes = changes(old_fields, fields(&after, (key.0, key.1.saturating_add(1)))?);
     changes.extend(secrets.into_iter().map(|field| FieldChange { field, before: None, after: None }));
 
     let mut entry = HistoryEntry {
@@ -239,6 +247,10 @@ fn entry<R: RecordWithHistory>(
 
 /// The fields that differ, in their usual order.
 fn changes(before: FieldValues, after: FieldValues) -> Vec<FieldChange> {
+    // A subordinate host changes its sponsor with its domain. Its next update only stores that.
+    let is_subordinate_update =
+        !after.is_empty() && before.iter().any(|(field, value)| *field == "below" && value.is_some());
+
     let new = after.into_iter().map(|(field, after)| FieldChange { field, before: None, after });
     let mut changes: Vec<FieldChange> = new.collect();
     for (field, before) in before {
@@ -250,5 +262,8 @@ fn changes(before: FieldValues, after: FieldValues) -> Vec<FieldChange> {
     // A stage or a proof has parts that no reader is shown.
     let shown = |value: &Option<FieldValue>| value.as_ref().map(ToString::to_string);
     changes.retain(|change| shown(&change.before) != shown(&change.after));
+    if is_subordinate_update {
+        changes.retain(|change| change.field != "sponsor");
+    }
     changes
 }

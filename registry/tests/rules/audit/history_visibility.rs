@@ -3,7 +3,7 @@
 use crate::fixture::*;
 use registry::{
     Actor, Command, ObjectKind, Refusal,
-    audit::history::{HistoryEntry, PAGE_MAX, as_of, history},
+    audit::history::{HistoryEntry, PAGE_MAX, as_of, history, preview_command},
     auth::{Role, Tenant, UserAdd},
     contact::ContactDelete,
     domain::{DomainTransfer, TransferOp},
@@ -52,6 +52,23 @@ fn a_subordinate_host_gets_a_new_history_with_its_domains_transfer() {
     fixture.done(&BETA, add_address("208.77.190.3"));
     assert_eq!(lines(&fixture, &BETA, ObjectKind::Host, HOST), ["host_update by beta"]);
     assert_eq!(entries(&fixture, &operator(), ObjectKind::Host, HOST).len(), 3);
+}
+
+#[test]
+fn no_later_command_on_a_host_is_shown_as_its_transfer() {
+    let deletion = Command::HostDelete(HostDelete { name: HOST.into() });
+    for (command, expected) in [(add_address("208.77.190.3"), None), (deletion, Some("sponsor beta -> none"))]
+    {
+        let fixture = with_moved_host();
+        let mut preview = preview_command(&fixture.view(), &BETA, &command, fixture.now()).unwrap();
+        fixture.done(&BETA, command);
+
+        let entry = entries(&fixture, &operator(), ObjectKind::Host, HOST).remove(0);
+        for changes in [preview.objects.remove(0).changes, entry.changes] {
+            let sponsor = changes.iter().find(|change| change.field == "sponsor");
+            assert_eq!(sponsor.map(ToString::to_string).as_deref(), expected);
+        }
+    }
 }
 
 #[test]
