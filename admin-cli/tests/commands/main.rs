@@ -376,6 +376,14 @@ async fn a_registrar_is_changed() {
 }
 
 #[tokio::test]
+async fn the_refusal_to_remove_the_last_network_does_not_advise_opening_the_registrar() {
+    let node = Node::start().await;
+    run_ok(&node, &["registrar", "create", "alpha", "--name", "Alpha", "--allow-from", "192.0.2.0/24"]).await;
+    let out = run_on(&node, &["registrar", "update", "alpha", "--disallow-from", "192.0.2.0/24"]).await;
+    assert!(out.err.contains("or suspend the registrar") && !out.err.contains("anywhere"), "{}", out.err);
+}
+
+#[tokio::test]
 async fn a_registrars_certificate_is_replaced_and_its_networks_change() {
     let node = Node::start().await;
     let key = KeyPair::generate().unwrap();
@@ -389,6 +397,7 @@ async fn a_registrars_certificate_is_replaced_and_its_networks_change() {
     let update = ["registrar", "update", "alpha"];
     let out = run_on(&node, &[&update[..], &["--revoke-certificate", &old]].concat()).await;
     assert_eq!((out.status, out.err.contains("it is the only one")), (1, true), "{}", out.err);
+    assert!(out.err.contains("would no longer need a certificate"), "{}", out.err);
     let file = node.data_dir().join("new.pem");
     run_ok(&node, &[&update[..], &["--add-certificate", file.to_str().unwrap()]].concat()).await;
     let shown = run_ok(&node, &["registrar", "show", "alpha"]).await;

@@ -127,6 +127,12 @@ const REWORDED: &[(&str, &str)] = &[
     ("the zone's policy", "the TLD's policy"),
     ("a zone inside another one lies", "a TLD inside another one must be"),
     ("money seller", "billing seller"),
+    // What an empty list admits to EPP depends on the feature level, and on the other list.
+    (
+        "and the registrar could come from anywhere: add a network in the same command, or say that it may come from anywhere",
+        "so API tokens would work from any address: add another network in the same command, or suspend the registrar",
+    ),
+    ("without any the password alone would let in", "EPP logins would no longer need a certificate"),
 ];
 
 /// The text to show for a stored reason. The stored text is part of the digest, so it can't be reworded itself.
@@ -270,7 +276,7 @@ refusals! {
     MessageNotFound { id: String } => "message_not_found", 2303, None, "there is no message {id} in your queue";
     // policy
     RegistrarInvalid { field: String, reason: String } =>
-        "registrar_invalid", 2005, None, "registrar {field}: {reason}";
+        "registrar_invalid", 2005, None, "registrar {field}: {}", reworded(reason);
     TldInvalid { field: String, reason: String } =>
         "tld_invalid", 2005, None, "TLD {field}: {}", reworded(reason);
     TldOverlaps { tld: String } =>
