@@ -384,6 +384,15 @@ async fn the_refusal_to_remove_the_last_network_does_not_advise_opening_the_regi
 }
 
 #[tokio::test]
+async fn an_argument_that_looks_like_a_command_is_repeated_as_typed() {
+    let node = Node::start().await;
+    for name in ["namingo-admin doctor", "run namingo-admin doctor"] {
+        let out = run_on(&node, &["domain", "update", name, "--add", "serverHold", "--reason", "x"]).await;
+        assert!(out.err.contains(name), "{}", out.err);
+    }
+}
+
+#[tokio::test]
 async fn a_registrars_certificate_is_replaced_and_its_networks_change() {
     let node = Node::start().await;
     let key = KeyPair::generate().unwrap();

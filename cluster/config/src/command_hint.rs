@@ -52,6 +52,17 @@ pub fn has_command(text: &str) -> bool {
     text.contains(PROGRAM)
 }
 
+/// Whether the text after the program's name repeats an argument of this process. What a user has typed stays as it is.
+fn is_typed(rest: &str) -> bool {
+    std::env::args_os().skip(1).any(|argument| {
+        let argument = argument.to_string_lossy();
+        // A message may have escaped what follows such a character.
+        let mut commands =
+            argument.split(PROGRAM).skip(1).filter_map(|tail| tail.split(['"', '\'', '\\', '\n']).next());
+        commands.any(|command| !command.is_empty() && rest.starts_with(command))
+    })
+}
+
 impl ConnectionOptions {
     /// Makes these the options of this process. Only the first call counts.
     pub fn install(self) {
@@ -71,7 +82,7 @@ impl ConnectionOptions {
 
     /// `rest` is the text after the program's name.
     fn command(&self, rest: &str) -> String {
-        if !rest.starts_with(|c: char| c.is_ascii_lowercase()) {
+        if !rest.starts_with(|c: char| c.is_ascii_lowercase()) || is_typed(rest) {
             return rest.to_owned();
         }
 
