@@ -126,6 +126,7 @@ async fn creates_registrars_and_sets_passwords() {
     let generated = out.split("password, shown only now: ").nth(1).unwrap().trim().to_owned();
     assert_eq!(generated.len(), 16);
     assert!(opens(&generated));
+    assert!(out.contains("alpha can log in to EPP only from loopback"), "{out}");
 
     let given = ["--data-dir", ".", "registrar", "set-password", "alpha", "--password-stdin"];
     let output = run(node.data_dir(), "from-stdin\n", &given).await;
@@ -378,7 +379,8 @@ async fn a_registrar_is_changed() {
 #[tokio::test]
 async fn the_refusal_to_remove_the_last_network_does_not_advise_opening_the_registrar() {
     let node = Node::start().await;
-    run_ok(&node, &["registrar", "create", "alpha", "--name", "Alpha", "--allow-from", "192.0.2.0/24"]).await;
+    let create = ["registrar", "create", "alpha", "--name", "Alpha", "--allow-from", "192.0.2.0/24"];
+    assert!(!run_ok(&node, &create).await.contains("loopback"));
     let out = run_on(&node, &["registrar", "update", "alpha", "--disallow-from", "192.0.2.0/24"]).await;
     assert!(out.err.contains("or suspend the registrar") && !out.err.contains("anywhere"), "{}", out.err);
 }

@@ -114,7 +114,7 @@ async fn closing_a_tld_keeps_its_list_of_registrars() {
     apply(&node).await;
     assert_eq!(admitted(&node).await, "[]");
 
-    run_ok(&node, &["tld", "open", "shop"]).await;
+    assert_contains(&run_ok(&node, &["tld", "open", "shop"]).await, &["admits only alpha"]);
     assert_eq!(admitted(&node).await, "[\"alpha\"]");
 }
 

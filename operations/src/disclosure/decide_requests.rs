@@ -164,7 +164,20 @@ impl Mutation for ApproveDisclosure {
         let command = {
             let view = context.view().await?;
             let request = find_request(&view, number)?;
-            let proposal = request.proposal.as_ref().ok_or(Refusal::NothingToDo)?;
+            if request.decision.is_some() {
+                return Err(Refusal::RequestDecided { number }.into());
+            }
+            let Some(proposal) = &request.proposal else {
+                let reason = if request.has_registrant_changed() {
+                    format!(
+                        "the proposal for request {number} is gone, because its registrant has changed; \
+                         propose again with `disclosure propose`"
+                    )
+                } else {
+                    format!("request {number} has no proposal; make one with `disclosure propose`")
+                };
+                return Err(ApiError::new(ApiErrorKind::Refused, "nothing_to_do", reason));
+            };
             if proposal.at.0 != self.proposal {
                 let reason = format!(
                     "request {number} has another proposal now; read it with `namingo-admin disclosure show {number}`"

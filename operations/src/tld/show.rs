@@ -58,6 +58,9 @@ pub struct TldView {
     /// How many labels are blocked.
     pub blocked: u64,
     pub state: TldStateView,
+    /// The clIDs of the registrars that it admits, if it admits only some.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub only_registrars: Vec<String>,
     /// The end of its pause, while it is paused.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub paused_until: Option<DateTime>,
@@ -117,7 +120,12 @@ fn to_view(view: &View, name: &DomainName, tld: Tld) -> Result<TldView, ApiError
     }
     let now = registry::view::state_time(view);
     let state = tld.state(view, now)?;
+    let only_registrars = match &tld.policy.registrars {
+        tld::AdmittedRegistrars::All => Vec::new(),
+        tld::AdmittedRegistrars::These(handles) => handles.iter().map(ToString::to_string).collect(),
+    };
     Ok(TldView {
+        only_registrars,
         paused_until: tld.paused_until(now).map(DateTime),
         name: name.to_string(),
         model: tld.policy.data.into(),

@@ -148,6 +148,8 @@ fn disclose(registry: &TestCluster, name: &str) {
         registry.try_admin_remote(1, &registry.data_dir.join(format!("admin-{name}")), arguments)
     };
     let number = json(&["list"])[0]["number"].to_string();
+    let (_, output) = call("bob", &["disclosure", "approve", &number, "--proposal", "1"]);
+    assert!(output.contains("has no proposal"), "{output}");
     let proposals = ["name", "name,address,email"].map(|fields| {
         let (is_done, output) =
             call("ada", &["disclosure", "propose", &number, "--fields", fields, "--reason", reason]);

@@ -240,7 +240,21 @@ impl CreateRegistrarArgs {
             ..self.request
         };
         let what = format!("registrar {} is accredited", request.handle);
-        Submission::from_result(client.call(&request).await)?.render(&what, chosen.secrets())
+        let mut submission = Submission::from_result(client.call(&request).await)?;
+        warn_if_loopback_only(client, &request.handle, &mut submission).await;
+        submission.render(&what, chosen.secrets())
+    }
+}
+
+/// Ignores errors, because none may hide a generated password.
+async fn warn_if_loopback_only(client: &Client, handle: &str, submission: &mut Submission) {
+    if let Submission::Done(receipt) = submission
+        && client.call(&ShowRegistrar { handle: handle.to_owned() }).await.is_ok_and(|it| it.loopback_only)
+    {
+        receipt.warnings.push(format!(
+            "{handle} can log in to EPP only from loopback; add a network with `registrar update {handle} --allow-from`, \
+             or a client certificate with `--add-certificate`"
+        ));
     }
 }
 

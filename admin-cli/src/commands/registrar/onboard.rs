@@ -41,7 +41,8 @@ impl OnboardArgs {
         {
             failure.message += "; give it with --name";
         }
-        let submission = Submission::from_result(result)?;
+        let mut submission = Submission::from_result(result)?;
+        super::warn_if_loopback_only(client, &request.handle, &mut submission).await;
         let mut output =
             submission.render(&format!("registrar {} is onboarded", request.handle), chosen.secrets())?;
 

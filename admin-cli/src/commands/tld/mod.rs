@@ -203,10 +203,7 @@ impl TldCommand {
         let client = target.client()?;
         match self {
             TldCommand::Create(create) => create.run(&client).await,
-            TldCommand::Open(request) => CommandOutput::receipt(
-                &client.call(&request).await?,
-                &format!("TLD {} admits registrars", both_forms(&request.name)),
-            ),
+            TldCommand::Open(request) => open(&client, &request).await,
             TldCommand::Close(request) => CommandOutput::receipt(
                 &client.call(&request).await?,
                 &format!("TLD {} is closed", both_forms(&request.name)),
@@ -234,6 +231,16 @@ impl TldCommand {
             TldCommand::Unblock(names) => names.release(&client, ReservationKind::Blocked).await,
         }
     }
+}
+
+async fn open(client: &Client, request: &OpenTld) -> Result<CommandOutput, CliError> {
+    let receipt = client.call(request).await?;
+    // The TLD is open, even if it can't be read now.
+    let admitted = match client.call(&ShowTld { name: request.name.clone() }).await {
+        Ok(tld) if !tld.only_registrars.is_empty() => format!("only {}", tld.only_registrars.join(", ")),
+        _ => "registrars".to_owned(),
+    };
+    CommandOutput::receipt(&receipt, &format!("TLD {} admits {admitted}", both_forms(&request.name)))
 }
 
 impl CreateTldArgs {
