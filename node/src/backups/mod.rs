@@ -348,8 +348,12 @@ impl BackupService {
     /// Automatic backups go on in a location that has lost its files, but write no new marker there. So every node
     /// reports the loss until the files are back, or an operator accepts it by asking for a backup.
     async fn write_marker(&self, location: &BackupLocation, is_requested: bool) -> Result<(), BackupError> {
-        if !is_requested && self.has_lost_files(location).await? {
-            return Ok(());
+        if self.has_lost_files(location).await? {
+            if !is_requested {
+                return Ok(());
+            }
+            // The new marker's time can't tell them from a backup that was made in the same instant.
+            self.seen.change(|known| *known = backup::KnownBackups::default()).await;
         }
         let marker = ClusterMarker::new(&self.cluster.store().view(), &self.keys)?;
         marker.write(location).await?;
