@@ -1,4 +1,4 @@
-//! Leads from each kind of notice to the subject whose [deadline waits for it](crate::mail::deadlines).
+//! Leads from each kind of notice to the subject whose deadline waits for it.
 
 use crate::{
     Feature, RuleError, Timestamp,
