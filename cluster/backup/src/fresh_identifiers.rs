@@ -91,8 +91,8 @@ impl Counters {
     }
 }
 
-/// The other clusters of this registry in the location, such as that of an earlier restore. One that can't be read is
-/// left out: it must not stop a restore.
+/// The other clusters of this registry in the location, such as that of an earlier restore. One whose backups can't be
+/// listed has none here. It is left out only if its marker doesn't show either that it is of this registry.
 pub(crate) async fn relatives(catalog: &BackupCatalog, own: &BackupManifest) -> Vec<BackupCatalog> {
     let parent = catalog.location.parent();
     let is_own_key = |key: &String| own.keys.values().any(|known| known == key);
@@ -101,10 +101,15 @@ pub(crate) async fn relatives(catalog: &BackupCatalog, own: &BackupManifest) -> 
         if id == own.owner.cluster_id {
             continue;
         }
-        let Ok(other) = BackupCatalog::load(parent.for_cluster(&id)).await else { continue };
+        let location = parent.for_cluster(&id);
+        let other = match BackupCatalog::load(location.clone()).await {
+            Ok(other) if other.backups.is_empty() && other.damaged.is_empty() => continue,
+            Ok(other) => other,
+            Err(_) => BackupCatalog::empty(location),
+        };
         let mut shares_a_key = other.backups.iter().any(|backup| backup.keys.values().any(is_own_key));
         // The marker also has the keys that are retired, and outlasts damaged backups.
-        if !shares_a_key && (!other.backups.is_empty() || !other.damaged.is_empty()) {
+        if !shares_a_key {
             let marker = ClusterMarker::read(&other.location).await.unwrap_or_default();
             shares_a_key = marker.is_some_and(|marker| marker.keys.iter().any(is_own_key));
         }

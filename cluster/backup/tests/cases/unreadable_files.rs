@@ -106,3 +106,21 @@ async fn pruning_keeps_the_log_of_a_backup_that_the_window_needs() {
     make_unreadable(&oldest);
     assert_eq!(prune(&harness.catalog().await, Timestamp::LAST).await.unwrap().log_files, 1);
 }
+
+#[tokio::test]
+async fn a_successor_whose_backups_cannot_be_listed_stops_the_restore() {
+    let mut harness = Harness::with_marker().await;
+    harness.work(1);
+    let root = BackupLocation::open_or_create(harness.path("backup").to_str().unwrap()).unwrap();
+    let successor = root.for_cluster("bb");
+    let marker = ClusterMarker::new(&harness.registry.store().view(), &[]).unwrap();
+    marker.write(&successor).await.unwrap();
+    harness.back_up_to(&successor).await;
+    assert!(harness.restore("readable", None).await.unwrap().loss.is_some());
+
+    let states = harness.path("backup/bb/state");
+    fs::remove_dir_all(&states).unwrap();
+    symlink(&states, &states).unwrap();
+    let refusal = harness.restore("refused", None).await.unwrap_err().to_string();
+    assert!(refusal.contains("went on in cluster bb") && refusal.contains("--no-repeat"), "{refusal}");
+}
