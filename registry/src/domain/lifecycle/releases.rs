@@ -82,7 +82,11 @@ pub(crate) fn drop_fee_at_release(
     domain: &Domain,
     at: Timestamp,
 ) -> Result<Option<EarlyAccess>, StorageError> {
-    if starts_steps(domain, at) { Ok(drop_fee_from(tld, name, at, at)) } else { drop_fee(db, tld, name, at) }
+    if starts_steps(tld, domain, at) {
+        Ok(drop_fee_from(tld, name, at, at))
+    } else {
+        drop_fee(db, tld, name, at)
+    }
 }
 
 /// The steps of a name with this time of release, if a create at `at` pays one of them.
@@ -150,7 +154,7 @@ fn keys(db: &impl Read, tld: &Tld, name: &DomainName) -> Result<Vec<LabelKey>, S
 pub(super) fn record(ctx: &mut RuleContext<'_>, name: &DomainName, domain: &Domain) -> Result<(), RuleError> {
     let NameLocation::Registrable { tld, .. } = tld::locate(ctx, name)? else { return Ok(()) };
     let Some(fee) = &tld.policy.drop_fee else { return Ok(()) };
-    if !starts_steps(domain, ctx.at) {
+    if !starts_steps(&tld, domain, ctx.at) {
         return Ok(());
     }
 
@@ -172,8 +176,10 @@ pub(super) fn record(ctx: &mut RuleContext<'_>, name: &DomainName, domain: &Doma
 }
 
 /// A delete in the add grace period starts none, or a registrar could put the fee on any free name at no cost.
-fn starts_steps(domain: &Domain, purge: Timestamp) -> bool {
-    !domain.is_new(purge) && !domain.safeguards.is_create_refunded
+fn starts_steps(tld: &Tld, domain: &Domain, purge: Timestamp) -> bool {
+    let mut deferred = domain.clone();
+    deferred.defer_graces(tld);
+    !deferred.is_new(purge) && !domain.safeguards.is_create_refunded
 }
 
 fn target((tld_name, label): &LabelKey) -> TaskTarget {

@@ -145,6 +145,14 @@ fn only_a_delete_after_the_add_grace_period_starts_it() {
 }
 
 #[test]
+fn a_delete_in_a_grace_period_that_an_outage_has_extended_does_not_start_it() {
+    let fixture = registry(&format!("{KEY}\noutage_pause_hours = 12")).with_domain(NAME);
+    run_until(&fixture, START.plus_days(8));
+    fixture.done(&ALPHA, delete(NAME));
+    assert_eq!(quote(&fixture, NAME), [1200]);
+}
+
+#[test]
 fn the_late_release_of_a_held_new_name_does_not_start_it() {
     let fixture = registry(KEY).with_domain(NAME);
     fixture.done(&operator().with_reason("fraud"), statuses(NAME, &["serverHold"], &[]));
