@@ -467,9 +467,10 @@ impl<T: Transport, H> Server<T, H> {
     /// Reads a proxy's header. Returns `None` if it is unusable or late, or if its client may not connect.
     async fn admit_proxied(&self, tcp: &mut TcpStream, proxy: SocketAddr) -> Option<ProxiedClient> {
         let name = self.service.as_str();
-        let is_optional = self.service == Service::Status;
+        // Whether a health check has the header depends on the proxy's settings. Prometheus or a signer on the proxy's
+        // machine has none, and TSIG guards the transfers.
+        let is_optional = matches!(self.service, Service::Status | Service::Dns);
         let header = async {
-            // Whether a health check has the header depends on the proxy's settings. A scraper on its machine has none.
             if is_optional && !proxy_protocol::is_next(tcp).await {
                 return Ok(proxy);
             }

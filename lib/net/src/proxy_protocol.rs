@@ -16,7 +16,8 @@ const SIGNATURE: [u8; 12] = *b"\r\n\r\n\0\r\nQUIT\n";
 /// Longest header after its first 16 bytes. Addresses take at most 36 bytes, and proxies add a few hundred.
 const REST_MAX: usize = 2048;
 
-/// Whether a header comes next, rather than an HTTP request. The first byte tells, and stays unread.
+/// Whether a header comes next, rather than a request of HTTP or DNS. The first byte tells, and stays unread. A DNS
+/// request that began with it would have over 3,000 bytes.
 pub(crate) async fn is_next(stream: &TcpStream) -> bool {
     let mut first = [0];
     stream.peek(&mut first).await.is_ok() && first[0] == SIGNATURE[0]

@@ -207,6 +207,32 @@ async fn a_proxy_names_the_client_and_refused_networks_stay_out() {
     assert_eq!(response(&as_ipv6).await, "198.51.100.7:7");
 }
 
+#[tokio::test]
+async fn a_signer_on_the_address_of_a_proxy_needs_no_header() {
+    let access = AccessList { proxies: vec!["127.0.0.1/32".parse().unwrap()], ..AccessList::default() };
+    let metrics = Metrics::register(&mut Registry::default());
+    let listener =
+        Listener::bind("127.0.0.1:0".parse().unwrap(), Service::Dns, limits(), metrics).await.unwrap();
+    let listener = listener.with_access(Arc::new(access), QueryRates::default());
+    let address = listener.address();
+    let (_trigger, shutdown) = shutdown();
+    let describe = |mut stream: TcpStream, peer: Peer, _: Shutdown| async move {
+        let length = stream.read_u16().await.unwrap();
+        stream.write_all(format!("{length} from {}", peer.address.ip()).as_bytes()).await.unwrap();
+    };
+    tokio::spawn(listener.serve(PlainTcp, shutdown, describe));
+
+    let header = b"\r\n\r\n\0\r\nQUIT\n\x21\x11\0\x0C\xC6\x33\x64\x07\x7F\0\0\x01\0\x07\0\x35".as_slice();
+    for (start, expected) in [(b"".as_slice(), "25 from 127.0.0.1"), (header, "25 from 198.51.100.7")] {
+        let mut client = TcpStream::connect(address).await.unwrap();
+        client.write_all(&[start, &[0, 25]].concat()).await.unwrap();
+        client.shutdown().await.unwrap();
+        let mut response = String::new();
+        client.read_to_string(&mut response).await.unwrap();
+        assert_eq!(response, expected);
+    }
+}
+
 #[cfg(target_os = "linux")]
 #[tokio::test]
 async fn only_whois_holds_its_response_until_it_closes() {
