@@ -9,13 +9,13 @@ use std::{
 use parking_lot::Mutex;
 use tracing::{debug, warn};
 
-use crate::metrics::Service;
+use crate::{log_limit::LogLimit, metrics::Service};
 
-/// Anybody can fail a handshake, so further failures of a period are logged only for debugging.
-const WARNINGS_MAX: usize = 20;
+/// How long a probe's address is remembered.
 const PERIOD: Duration = Duration::from_secs(60);
 
-static WARNED: Mutex<Vec<Instant>> = Mutex::new(Vec::new());
+/// Anybody can fail a handshake, so further failures are logged only for debugging.
+static WARNED: LogLimit<SocketAddr> = LogLimit::new();
 static OWN_PROBES: Mutex<Vec<(SocketAddr, Instant)>> = Mutex::new(Vec::new());
 
 /// Says that this process has connected to its own listener from `address`, so that a failed handshake is no warning.
@@ -34,17 +34,13 @@ fn is_own_probe(address: SocketAddr) -> bool {
 pub(crate) fn failed(service: Service, address: SocketAddr, cause: &io::Error) {
     // Health checks and port scans only close the connection, which is no TLS error.
     let is_tls = cause.get_ref().is_some_and(|inner| inner.is::<rustls::Error>());
-    if matches!(service, Service::Epp) && is_tls && !is_own_probe(address) && may_warn() {
+    if matches!(service, Service::Epp)
+        && is_tls
+        && !is_own_probe(address)
+        && WARNED.admit(address, Instant::now())
+    {
         warn!(service = service.as_str(), %address, %cause, "handshake failed");
     } else {
         debug!(service = service.as_str(), %address, %cause, "handshake failed");
     }
-}
-
-fn may_warn() -> bool {
-    let mut warned = WARNED.lock();
-    warned.retain(|at| at.elapsed() < PERIOD);
-    let has_room = warned.len() < WARNINGS_MAX;
-    warned.extend(has_room.then(Instant::now));
-    has_room
 }

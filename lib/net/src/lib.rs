@@ -15,6 +15,7 @@ mod histogram;
 pub mod http_connection;
 mod line_reader;
 mod listener;
+mod log_limit;
 pub mod metrics;
 mod network_access_list;
 mod partitions;

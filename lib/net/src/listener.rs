@@ -11,7 +11,7 @@ use std::{
     net::{IpAddr, SocketAddr},
     pin::pin,
     sync::Arc,
-    time::Duration,
+    time::{Duration, Instant},
 };
 
 use arc_swap::ArcSwap;
@@ -30,6 +30,7 @@ use tracing::{debug, error, info, warn};
 use crate::{
     client_cert_fingerprint::Fingerprint,
     connections_per_source::{SourceLimiter, SourcePermit},
+    log_limit::LogLimit,
     metrics::{CloseReason, Metrics, OpenConnection, Service},
     network_access_list::AccessList,
     proxy_protocol,
@@ -379,9 +380,12 @@ impl Acceptor {
 /// The log's message for a client that is not admitted.
 const REFUSED: &str = "connection refused: its network may not connect, or has too many connections";
 
+static LOGGED_REFUSALS: LogLimit<(Service, IpAddr)> = LogLimit::new();
+
 /// Decides which clients may connect. Clones share the counts.
 #[derive(Clone)]
 struct Admission {
+    service: Service,
     access: Arc<AccessList>,
     /// Counts connections by source: an IPv4 address or IPv6 /64.
     sources: SourceLimiter,
@@ -403,6 +407,7 @@ impl Admission {
         // others. It contains its sources, so it never gets fewer slots than one of them.
         let connections_per_neighbourhood = connections_per_source.max(connections / 2);
         Admission {
+            service: listener.service,
             access: Arc::clone(&listener.access),
             sources: SourceLimiter::new(connections_per_source),
             neighbourhoods: SourceLimiter::neighbourhoods(connections_per_neighbourhood),
@@ -412,6 +417,9 @@ impl Admission {
     /// Returns `None` if the client's network is refused or already has too many connections.
     fn admit(&self, client: IpAddr) -> Option<SourcePermits> {
         if self.access.is_refused(client) {
+            if LOGGED_REFUSALS.admit((self.service, client), Instant::now()) {
+                info!(service = self.service.as_str(), %client, "connection refused by access.refused");
+            }
             return None;
         }
         let source = self.sources.admit(client)?;

@@ -70,7 +70,7 @@ fn a_proxy_header_is_optional_on_the_status_port_and_decides_who_gets_all_metric
     assert!(registry.stop());
     registry.configure(
         "[node.1]",
-        "[access]\nproxies = ['127.0.0.1/32']\nmetrics = ['198.51.100.0/24']\n[node.1]",
+        "[access]\nproxies = ['127.0.0.1/32']\nmetrics = ['198.51.100.0/24']\nrefused = ['127.0.0.8']\n[node.1]",
     );
     registry.spawn_node(1);
     let status = registry.at(1, STATUS_PORT);
@@ -81,6 +81,11 @@ fn a_proxy_header_is_optional_on_the_status_port_and_decides_who_gets_all_metric
     let mut response = String::new();
     stream.read_to_string(&mut response).unwrap();
     assert!(response.contains(" 200 OK"), "{response}");
+
+    assert!(Session::try_open_from([127, 0, 0, 8].into(), registry.at(1, 7700)).is_err());
+    registry.wait_until("the refusal is logged", || {
+        registry.log().lines().any(|line| line.contains("access.refused") && line.contains("127.0.0.8"))
+    });
 
     let mut session = Session::try_open_from([127, 0, 0, 9].into(), registry.at(1, 7700)).unwrap();
     session.login("alpha", "alpha-secret");
