@@ -2,11 +2,9 @@
 
 use super::{
     ClockObservation,
-    DoctorCheck::{
-        AuthorityKey, Backup, Certificates, Clocks, Lag, Mail, Memory, Nodes, Peers, Ports, Settings, Upgrade,
-    },
+    DoctorCheck::{AuthorityKey, Clocks, Lag, Memory, Nodes, Settings, Upgrade},
     DoctorFinding, FindingStatus, NodeObservation, Observations,
-    finding::{comma_separated, node_subject},
+    finding::{NEED_ALL_REPORTS, comma_separated, node_subject},
     node_problems,
 };
 use crate::{
@@ -26,24 +24,7 @@ pub(super) fn check(cluster: &ClusterStatus, seen: &Observations) -> Vec<DoctorF
     found.extend(cluster.awaited.iter().map(awaited));
     found.extend(lag(cluster));
     found.extend(cluster.upgrade.as_ref().map(upgrade));
-
-    let ids = cluster.members.iter().map(|member| member.id);
-    let silent =
-        comma_separated(ids.filter(|id| !seen.nodes.contains_key(id)).map(|id| format!("node {id}")));
-    if !silent.is_empty() {
-        let is_link_stuck = cluster.voters().any(|voter| voter.has_stuck_link(cluster.node));
-        let step = if is_link_stuck {
-            "Repair the link that loses large messages."
-        } else {
-            "Start all nodes with this version."
-        };
-        found.extend([Settings, Peers, Clocks, Memory, AuthorityKey, Backup, Certificates, Ports, Mail].map(
-            |check| {
-                let finding = check.unknown("unreported", format!("There is no report from {silent}."));
-                finding.with_step(step)
-            },
-        ));
-    }
+    found.extend(missing_reports(cluster, seen));
 
     found.extend(settings(seen));
     found.extend(distances(seen));
@@ -61,6 +42,30 @@ pub(super) fn check(cluster: &ClusterStatus, seen: &Observations) -> Vec<DoctorF
         }));
     }
     found
+}
+
+/// The members that have sent no observation.
+pub(super) fn unreported<'c>(cluster: &'c ClusterStatus, seen: &Observations) -> Vec<&'c MemberStatus> {
+    cluster.members.iter().filter(|member| !seen.nodes.contains_key(&member.id)).collect()
+}
+
+fn missing_reports(cluster: &ClusterStatus, seen: &Observations) -> Option<DoctorFinding> {
+    let members = unreported(cluster, seen);
+    if members.is_empty() {
+        return None;
+    }
+
+    let step = if cluster.voters().any(|voter| voter.has_stuck_link(cluster.node)) {
+        "Repair the link that loses large messages."
+    } else if members.iter().any(|member| member.reachable) {
+        "A node answers, but is too slow to send its report in time. Check the load, the disk and the network of its machine."
+    } else {
+        "Check again when these nodes answer."
+    };
+    let nodes = comma_separated(members.iter().map(|member| format!("node {}", member.id)));
+    let checks = comma_separated(NEED_ALL_REPORTS.map(|check| check.as_str()));
+    let message = format!("There is no report from {nodes}. These checks are incomplete: {checks}.");
+    Some(Nodes.unknown("no-report", message).with_step(step))
 }
 
 fn member(cluster: &ClusterStatus, member: &MemberStatus) -> Option<DoctorFinding> {
@@ -219,4 +224,31 @@ fn clock(id: u64, clock: ClockObservation) -> Option<DoctorFinding> {
             .failure(&subject, format!("The clock of node {id} has jumped, or the node was down for long."))
             .with_step("Check the time on its machine. If it is right, run `clock accept` there."),
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn slow_nodes_are_one_finding_that_says_so() {
+        let member = |id| MemberStatus { id, reachable: true, ..MemberStatus::default() };
+        let members = vec![member(2), member(3)];
+        let mut cluster = ClusterStatus { leader: Some(2), members, ..ClusterStatus::default() };
+        let unknown = |cluster: &ClusterStatus| {
+            let mut found = check(cluster, &Observations::default());
+            found.retain(|finding| finding.status == FindingStatus::Unknown);
+            assert_eq!(found.len(), 1, "{found:?}");
+            found.remove(0)
+        };
+
+        let slow = unknown(&cluster);
+        assert!(slow.message.starts_with("There is no report from node 2, node 3."), "{slow:?}");
+        assert!(slow.step.unwrap().contains("too slow"));
+
+        for member in &mut cluster.members {
+            member.reachable = false;
+        }
+        assert!(!unknown(&cluster).step.unwrap().contains("too slow"));
+    }
 }

@@ -69,6 +69,12 @@ checks! {
     WriteBudget "write-budget" "users" "No registrar stays at the limit of its write budget.",
 }
 
+/// The checks that can't pass while the report of a node is missing.
+pub(super) const NEED_ALL_REPORTS: [DoctorCheck; 9] = {
+    use DoctorCheck::{AuthorityKey, Backup, Certificates, Clocks, Mail, Memory, Peers, Ports, Settings};
+    [Settings, Peers, Clocks, Memory, AuthorityKey, Backup, Certificates, Ports, Mail]
+};
+
 impl DoctorCheck {
     pub(super) fn finding(
         self,
@@ -183,9 +189,30 @@ pub struct DoctorReport {
     pub node: u64,
     pub checked: DateTime,
     pub findings: Vec<DoctorFinding>,
+    /// The nodes that have sent no report. The checks that need one are then listed only if they have found something.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unreported: Vec<u64>,
 }
 
 impl DoctorReport {
+    /// Whether this run could not tell if the finding `id` still holds.
+    pub(super) fn is_unchecked(&self, id: &str) -> bool {
+        let (check, subject) = id.split_once(':').unwrap_or((id, ""));
+        let of_whole_check = format!("{check}:unreported");
+        let mut unknown = self.findings.iter().filter(|finding| finding.status == FindingStatus::Unknown);
+        if unknown.any(|finding| finding.id == id || finding.id == of_whole_check) {
+            return true;
+        }
+
+        // A subject such as `node-3/epp` needs only that node's report. The check `nodes` needs none.
+        let owner = subject.split('/').next().unwrap_or_default();
+        if owner.starts_with("node-") {
+            return check != DoctorCheck::Nodes.as_str()
+                && self.unreported.iter().any(|node| node_subject(*node) == owner);
+        }
+        !self.unreported.is_empty() && NEED_ALL_REPORTS.iter().any(|it| it.as_str() == check)
+    }
+
     /// The worst status of the findings that nobody has accepted.
     pub fn status(&self) -> FindingStatus {
         let open = self.findings.iter().filter(|finding| finding.is_open());

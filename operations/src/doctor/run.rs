@@ -2,8 +2,8 @@
 
 use super::{
     DoctorCheck, DoctorFinding, DoctorReport, FindingAcceptance, FindingStatus, address_checks,
-    budget_checks, cluster_checks, data_checks, dns_checks, growth_checks, icann_checks, own_names,
-    peer_checks, service_checks, user_checks,
+    budget_checks, cluster_checks, data_checks, dns_checks, finding::NEED_ALL_REPORTS, growth_checks,
+    icann_checks, own_names, peer_checks, service_checks, user_checks,
 };
 use crate::{
     ApiError, ClusterStatus, Context, DateTime, Query, Services, auth::password_hasher::no_keys,
@@ -77,6 +77,8 @@ pub(super) async fn run_checks(
         value_check.run(services, view, is_requested)
     );
 
+    let unreported = Vec::from_iter(cluster_checks::unreported(&cluster, &seen).iter().map(|it| it.id));
+    let has_all_reports = unreported.is_empty();
     let secondaries = services.control.secondaries();
     let status = cluster.clone();
     let findings = scan(newest_view(services, &cluster).await?, move |view| {
@@ -93,7 +95,7 @@ pub(super) async fn run_checks(
         found.extend(user_checks::check(view, &seen)?);
         found.extend(budget_checks::check(view, &load)?);
 
-        let mut findings = with_passed_checks(&found);
+        let mut findings = with_passed_checks(&found, has_all_reports);
         if registry::repository::is_sandbox(view)? {
             findings.retain(applies_to_sandbox);
         }
@@ -101,8 +103,10 @@ pub(super) async fn run_checks(
     });
     let findings = findings.await?;
 
-    let changed = changed_since_acceptance(accepted, &findings, &cluster);
-    Ok((DoctorReport { node: cluster.node, checked: DateTime(services.backend.now()), findings }, changed))
+    let checked = DateTime(services.backend.now());
+    let report = DoctorReport { node: cluster.node, checked, findings, unreported };
+    let changed = changed_since_acceptance(accepted, &report, &cluster);
+    Ok((report, changed))
 }
 
 /// The result of this node's last run, with the acceptances of `view`. `None`: it has not run the checks yet.
@@ -120,12 +124,13 @@ async fn newest_view(services: &Services, cluster: &ClusterStatus) -> Result<Vie
     Ok(services.backend.view(Freshness::Local).await?)
 }
 
-/// Puts the problems into the order of the checks, and adds the checks that have found none.
-fn with_passed_checks(problems: &[DoctorFinding]) -> Vec<DoctorFinding> {
+/// Puts the problems into the order of the checks, and adds the checks that have passed.
+fn with_passed_checks(problems: &[DoctorFinding], has_all_reports: bool) -> Vec<DoctorFinding> {
     let of_check = |check: &DoctorCheck| {
         let own: Vec<_> =
             problems.iter().filter(|finding| finding.check == check.as_str()).cloned().collect();
-        if own.is_empty() { vec![check.passed()] } else { own }
+        let is_complete = has_all_reports || !NEED_ALL_REPORTS.contains(check);
+        if own.is_empty() && is_complete { vec![check.passed()] } else { own }
     };
     DoctorCheck::ALL.iter().flat_map(of_check).collect()
 }
@@ -154,19 +159,16 @@ fn with_acceptances(view: &View, mut report: DoctorReport) -> Result<DoctorRepor
 /// The acceptances to end, so that a problem that goes and comes back is reported again.
 fn changed_since_acceptance(
     mut accepted: BTreeMap<String, AcceptedFinding>,
-    findings: &[DoctorFinding],
+    report: &DoctorReport,
     cluster: &ClusterStatus,
 ) -> Vec<String> {
     // Nodes can see the network differently, so the one that showed the finding decides while it is a member.
     let decides = |node: u64| node == cluster.node || cluster.members.iter().all(|member| member.id != node);
 
     accepted.retain(|id, AcceptedFinding { seen, .. }| {
-        let check = id.split(':').next().unwrap_or_default();
-        let may_be_same = |finding: &DoctorFinding| match finding.status {
-            FindingStatus::Unknown => finding.id == *id || finding.id == format!("{check}:unreported"),
-            _ => finding.id == *id && finding.fingerprint() == seen.fingerprint,
-        };
-        decides(seen.node) && !findings.iter().any(may_be_same)
+        let is_same =
+            |finding: &DoctorFinding| finding.id == *id && finding.fingerprint() == seen.fingerprint;
+        decides(seen.node) && !report.is_unchecked(id) && !report.findings.iter().any(is_same)
     });
     accepted.into_keys().collect()
 }

@@ -39,7 +39,10 @@ fn backup_findings(deployment: &Deployment, admin: &str) -> String {
     let (_, output) = deployment.shell(&format!("{admin} doctor --json"));
     let Ok(report) = serde_json::from_str::<operations::DoctorReport>(&output) else { return output };
     // A test has only one disk.
-    let findings = report.findings.into_iter().filter(|it| it.check == "backup" && it.subject != "same-disk");
+    let findings = report
+        .findings
+        .into_iter()
+        .filter(|it| (it.check == "backup" && it.subject != "same-disk") || it.id == "nodes:no-report");
     let lines = Vec::from_iter(findings.map(|finding| {
         let step = finding.step.as_deref().unwrap_or_default();
         format!("{} {}: {} {step}", finding.state(), finding.id, finding.message)

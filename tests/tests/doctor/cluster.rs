@@ -82,7 +82,12 @@ fn findings_about_nodes_and_services_go_with_their_remedies() {
     start(&mut registry, 1, &good, &[]);
     expect(
         &registry,
-        &["failure nodes: no leader", "failure ports:node-1/epp", "unknown settings:unreported"],
+        &[
+            "failure nodes: no leader",
+            "failure ports:node-1/epp",
+            "unknown nodes:no-report: settings",
+            "no settings",
+        ],
     );
     start(&mut registry, 2, &good, &[]);
     expect(&registry, &["no nodes", "failure nodes:node-3", "no ports:node-1/epp", "no backup:node-1"]);
@@ -194,7 +199,7 @@ fn the_probe_of_an_untrusted_certificate_logs_no_warning() {
 fn findings_about_an_edge_and_about_age_go_with_their_remedies() {
     let mut registry = TestCluster::start_with_fixed_clock_and_edges(1, 1, "2026-03-01T12:00:00Z");
     registry.kill(2);
-    expect(&registry, &["failure nodes:node-2: Start it", "unknown certificates:unreported"]);
+    expect(&registry, &["failure nodes:node-2: Start it", "unknown nodes:no-report: from node 2."]);
 
     // An edge needs neither the voters' settings nor their backups.
     registry.start_node(2);
