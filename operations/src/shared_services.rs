@@ -140,6 +140,8 @@ pub struct Services {
     pub svtrids: Arc<SvTridGenerator>,
     /// Shares the processor between registrars, by their numbers. The panel, EPP and the registrars' API use the same.
     pub scheduler: FairScheduler<Option<u64>>,
+    /// The findings of `doctor` that every demonstration has: each status, and how the message begins. Empty elsewhere.
+    pub expected_findings: Vec<(crate::FindingStatus, String)>,
     pub(crate) hasher: PasswordHasher,
     pub(crate) searches: SearchLimiter,
     pub(crate) contact_index: ContactIndex,
@@ -169,6 +171,7 @@ impl Services {
             repository,
             svtrids,
             scheduler: FairScheduler::new(available_parallelism().map_or(1, usize::from)),
+            expected_findings: Vec::new(),
             hasher,
             submitted_batch: tokio::sync::watch::Sender::default(),
             contact_index: ContactIndex::default(),

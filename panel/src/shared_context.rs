@@ -7,7 +7,7 @@ use crate::{
     weekly_expiry_counts::ExpiryCache,
 };
 use mail::VerificationProvider;
-use operations::{FindingStatus, Services};
+use operations::Services;
 use registry::view::ViewCache;
 use ring::rand::{RandomlyConstructable, SystemRandom};
 use std::sync::Arc;
@@ -61,8 +61,6 @@ pub struct PanelMemory {
     pub(crate) erasure_searches: crate::pages::privacy::Searches<operations::Prepared>,
     /// The SHA-256 of the key in login links. `None`: there are no such links.
     pub(crate) login_key_hash: Option<[u8; 32]>,
-    /// Empty outside the demonstration. See [`PanelMemory::expecting`].
-    pub(crate) expected_findings: Vec<(FindingStatus, String)>,
 }
 
 impl PanelMemory {
@@ -70,13 +68,6 @@ impl PanelMemory {
     /// [`login_link`](crate::login_link).
     pub fn with_login_links(key: &str) -> PanelMemory {
         PanelMemory { login_key_hash: Some(registry::auth::token(key.as_bytes())), ..PanelMemory::default() }
-    }
-
-    /// For the demonstration only: a finding of `doctor` with one of these statuses and beginnings of its message is
-    /// part of a checklist, and no task.
-    #[must_use]
-    pub fn expecting(self, expected_findings: Vec<(FindingStatus, String)>) -> PanelMemory {
-        PanelMemory { expected_findings, ..self }
     }
 }
 

@@ -1,4 +1,5 @@
-//! What `doctor` finds in a demonstration that nobody has changed. The control panel shows these as a checklist.
+//! What `doctor` finds in a demonstration that nobody has changed. The control panel shows these as a checklist, and
+//! the CLI only a few of them.
 //!
 //! Each is named with its status and its message, which has its subject. So another problem of the same zone, or the same
 //! problem of another zone, is not expected.

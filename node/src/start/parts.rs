@@ -213,5 +213,10 @@ fn build_services(
 
     let keys = jobs.key_ring.keys().clone();
     let repository = bundle.manifest.repository.name.clone();
-    Arc::new(Services::new(jobs.cluster.clone(), control, keys, repository, jobs.svtrids.clone()))
+    let mut services = Services::new(jobs.cluster.clone(), control, keys, repository, jobs.svtrids.clone());
+    // Only `dev` has a login key.
+    if context.dev_mode.login_key().is_some() {
+        services.expected_findings = demo::expected_findings(file);
+    }
+    Arc::new(services)
 }

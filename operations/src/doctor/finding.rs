@@ -93,6 +93,7 @@ impl DoctorCheck {
             step: None,
             command: None,
             accepted: None,
+            expected: false,
         }
     }
 
@@ -139,6 +140,9 @@ pub struct DoctorFinding {
     /// A command to paste.
     pub command: Option<String>,
     pub accepted: Option<FindingAcceptance>,
+    /// Only under `namingo-node dev`: every demonstration has this finding.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub expected: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -160,6 +164,16 @@ impl DoctorFinding {
     /// Whether somebody must still look at it.
     pub fn is_open(&self) -> bool {
         self.status != FindingStatus::Ok && self.accepted.is_none()
+    }
+
+    /// Whether it is open only because this is a demonstration.
+    pub fn is_expected(&self) -> bool {
+        self.is_open() && self.expected
+    }
+
+    /// Whether it is open, and so a task for staff. An expected one is none.
+    pub fn needs_attention(&self) -> bool {
+        self.is_open() && !self.expected
     }
 
     /// Whether it says that the backups lack something, and nobody has accepted that.

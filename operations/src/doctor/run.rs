@@ -101,7 +101,12 @@ pub(super) async fn run_checks(
         }
         Ok(findings)
     });
-    let findings = findings.await?;
+    let mut findings = findings.await?;
+    for finding in &mut findings {
+        let mut all = services.expected_findings.iter();
+        finding.expected = all
+            .any(|(status, start)| finding.status == *status && finding.message.starts_with(start.as_str()));
+    }
 
     let checked = DateTime(services.backend.now());
     let report = DoctorReport { node: cluster.node, checked, findings, unreported };

@@ -171,6 +171,7 @@ struct Options<'a> {
     is_empty: bool,
     is_upgrading: bool,
     taxes_payments: bool,
+    expected_findings: &'a [(operations::FindingStatus, String)],
 }
 
 impl Harness {
@@ -180,6 +181,10 @@ impl Harness {
 
     pub fn with_memory(memory: PanelMemory) -> Harness {
         Harness::build(memory, Options::default())
+    }
+
+    pub fn expecting(expected_findings: &[(operations::FindingStatus, String)]) -> Harness {
+        Harness::build(PanelMemory::default(), Options { expected_findings, ..Options::default() })
     }
 
     /// With domains of alpha whose grace periods are over.
@@ -253,6 +258,7 @@ impl Harness {
             Services::new(replica, Arc::new(node), keys.clone(), REPOSITORY.into(), trids.clone());
         // Each registrar has one thread, on any machine.
         services.scheduler = net::FairScheduler::new(2);
+        services.expected_findings = options.expected_findings.to_vec();
         let services = Arc::new(services);
         let context = PanelContext {
             lookup_url: Some("https://lookup.test/".into()),

@@ -75,7 +75,7 @@ impl Site<'_> {
     fn expect_doctor_and_panel(&mut self, in_doctor: &str, in_panel: &str) {
         let row = self.row("/cluster");
         assert!(row.contains(in_panel), "{row}");
-        let (_, findings) = self.registry.try_admin(1, &["doctor"]);
+        let (_, findings) = self.registry.try_admin(1, &["doctor", "--json"]);
         assert!(findings.contains(in_doctor), "{findings}");
     }
 

@@ -1,4 +1,5 @@
-//! The demonstration's own findings are a checklist in the panel. Others show as usual, and `doctor` has them all.
+//! The demonstration's own findings are a checklist in the panel. Others show as usual. `doctor` prints a few of them,
+//! and has them all in JSON.
 
 use crate::{doctor::expect, panel::http_client::Client};
 use tests::{
@@ -28,10 +29,14 @@ fn only_findings_that_the_demo_does_not_expect_are_a_task() {
     // `expect` also checks that these failures make the command fail.
     let own = ["failure serials:example", "failure account:alpha/EUR", "failure certificates:node-1/epp"];
     expect(&registry, &own);
+    let printed = registry.admin_refused(1, &["doctor"]);
+    assert_has(&printed, &["This is a demonstration", "The zone example is not published.", "Warnings: 0."]);
+    assert!(printed.matches("FAILURE").count() <= 5, "{printed}");
 
     // Another problem of a zone that has expected findings.
     admin_args(&registry, &["zone", "freeze", "town", "--reason", "test"]);
     expect(&registry, &["warning serials:town: frozen"]);
+    assert_has(&registry.admin_refused(1, &["doctor"]), &["town is frozen."]);
     let inbox = client.get("/").text;
     assert!(inbox.contains(TASK) && inbox.contains("Zone publication") && !inbox.contains(CALM), "{inbox}");
 

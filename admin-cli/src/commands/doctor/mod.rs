@@ -12,7 +12,7 @@ use crate::{
 use clap::{Args, Subcommand};
 use config::command_hint;
 use operations::{AcceptFinding, DoctorFinding, DoctorReport, FindingStatus, ReopenFinding, RunDoctor};
-use std::{fmt::Write, path::PathBuf};
+use std::{collections::BTreeSet, fmt::Write, path::PathBuf};
 
 #[derive(Debug, Args)]
 #[command(after_long_help = "Examples:\n  namingo-admin doctor\n  namingo-admin doctor --bundle report.tar")]
@@ -63,15 +63,34 @@ impl DoctorArgs {
     }
 }
 
+/// Of the findings that every demonstration has, only each check's first failure is shown.
+fn shown_findings(report: &DoctorReport) -> Vec<&DoctorFinding> {
+    let mut failed_checks = BTreeSet::new();
+    let mut shown = Vec::new();
+    for finding in &report.findings {
+        if !finding.is_expected()
+            || (finding.status == FindingStatus::Failure && failed_checks.insert(&finding.check))
+        {
+            shown.push(finding);
+        }
+    }
+    shown
+}
+
 fn render(report: &DoctorReport) -> String {
+    let shown = shown_findings(report);
     let mut text = String::new();
-    for group in report.findings.chunk_by(|one, next| one.group == next.group) {
+    for group in shown.chunk_by(|one, next| one.group == next.group) {
         let _ = writeln!(text, "{}", group[0].group.to_uppercase());
-        text.extend(group.iter().map(render_finding));
+        text.extend(group.iter().copied().map(render_finding));
         text.push('\n');
     }
+    if shown.len() < report.findings.len() {
+        text += "This is a demonstration, so it is not set up for production. Only a few of the findings about that are shown.\n\
+                 To see them all, add --json, or open Checklist for production in the control panel.\n\n";
+    }
 
-    let count = |state: &str| report.findings.iter().filter(|finding| finding.state() == state).count();
+    let count = |state: &str| shown.iter().filter(|finding| finding.state() == state).count();
     if count("ok") == report.findings.len() {
         return text + "All checks passed.";
     }

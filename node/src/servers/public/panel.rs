@@ -1,7 +1,7 @@
 //! Opens the control panel, and the registrar API on the same port.
 
 use super::context::ServerContext;
-use crate::{demo, duties, fatal_error::NodeResult};
+use crate::{duties, fatal_error::NodeResult};
 use config::TlsService;
 use epp::EppService;
 use net::Service;
@@ -45,7 +45,7 @@ fn panel_context(context: &ServerContext<'_>) -> PanelContext {
 
     // Only `dev` has a login key.
     let memory = match deps.login_key.as_deref() {
-        Some(key) => PanelMemory::with_login_links(key).expecting(demo::expected_findings(file)),
+        Some(key) => PanelMemory::with_login_links(key),
         None => PanelMemory::default(),
     };
 

@@ -52,6 +52,7 @@ mod tests {
             step: None,
             command: None,
             accepted: None,
+            expected: false,
         }
     }
 

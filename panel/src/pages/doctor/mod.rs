@@ -55,17 +55,6 @@ fn title(ctx: &RequestContext, finding: &DoctorFinding) -> String {
     ctx.t(&format!("doctor-check-{}", finding.check))
 }
 
-fn is_expected(ctx: &RequestContext, finding: &DoctorFinding) -> bool {
-    let mut expected = ctx.panel.memory.expected_findings.iter();
-    finding.is_open()
-        && expected
-            .any(|(status, start)| finding.status == *status && finding.message.starts_with(start.as_str()))
-}
-
-fn needs_attention(ctx: &RequestContext, finding: &DoctorFinding) -> bool {
-    finding.is_open() && !is_expected(ctx, finding)
-}
-
 /// The result of this node's last run, in a line.
 pub fn summary(ctx: &RequestContext) -> Inline {
     let of_status =
@@ -74,7 +63,7 @@ pub fn summary(ctx: &RequestContext) -> Inline {
         return of_status(FindingStatus::Unknown);
     };
 
-    match report.findings.iter().filter(|it| needs_attention(ctx, it)).map(|it| it.status).max() {
+    match report.findings.iter().filter(|it| it.needs_attention()).map(|it| it.status).max() {
         Some(worst) => of_status(worst),
         None if report.status() == FindingStatus::Ok => of_status(FindingStatus::Ok),
         None => Inline::ok(ctx.t("doctor-summary-demo")),
@@ -83,7 +72,7 @@ pub fn summary(ctx: &RequestContext) -> Inline {
 
 /// `None` outside the demonstration.
 pub fn checklist_link(ctx: &RequestContext) -> Option<Inline> {
-    let has_checklist = !ctx.panel.memory.expected_findings.is_empty() && routes::can_open(ctx, PATH);
+    let has_checklist = !ctx.panel.services.expected_findings.is_empty() && routes::can_open(ctx, PATH);
     has_checklist.then(|| Inline::link(format!("{PATH}#{CHECKLIST}"), ctx.t("doctor-checklist")))
 }
 
@@ -97,7 +86,7 @@ pub async fn ensure_first_run(ctx: &RequestContext) -> Result<(), PageError> {
             let _guard = guard;
             run_doctor(&services, false).await
         });
-        let is_demo = !ctx.panel.memory.expected_findings.is_empty();
+        let is_demo = !ctx.panel.services.expected_findings.is_empty();
         let wait = if is_demo { DEMO_FIRST_RUN_WAIT } else { FIRST_RUN_WAIT };
         tokio::time::timeout(wait, run).await.ok();
     }
@@ -116,7 +105,7 @@ fn page(ctx: &RequestContext, report: &DoctorReport) -> Page {
         .subtitle(ctx.texts.date_time(report.checked.0))
         .button(Button::new(PATH, ctx.t("doctor-again")));
 
-    let (expected, others): (Vec<_>, Vec<_>) = report.findings.iter().partition(|it| is_expected(ctx, it));
+    let (expected, others): (Vec<_>, Vec<_>) = report.findings.iter().partition(|it| it.is_expected());
     for group in others.chunk_by(|one, next| one.group == next.group) {
         page = page.block(group_card(ctx, group));
     }
@@ -192,12 +181,12 @@ fn row(ctx: &RequestContext, cause: &[&DoctorFinding]) -> Vec<Cell> {
     let mut checks: Vec<String> = cause.iter().map(|it| title(ctx, it)).collect();
     checks.dedup();
 
-    let is_quiet = first.accepted.is_some() || is_expected(ctx, first);
+    let is_quiet = first.accepted.is_some() || first.is_expected();
     let status = if is_quiet { FindingStatus::Unknown } else { first.status };
     let state = badge(status, ctx.t(&format!("doctor-state-{}", first.state())));
 
     let message = translate(ctx.texts, &first.message);
-    let message = if needs_attention(ctx, first) { Inline::Strong(message) } else { Inline::Text(message) };
+    let message = if first.needs_attention() { Inline::Strong(message) } else { Inline::Text(message) };
     let text = Line::from(message).and(remedy(ctx, first)).and(decision_button(ctx, first));
     let label = ctx.t_args("doctor-same-cause", &[("n", others.len().into())]);
     let folded: Vec<Line> = others.iter().map(|other| difference(ctx, first, other)).collect();
@@ -287,7 +276,7 @@ fn open_findings(ctx: &RequestContext) -> Result<Vec<DoctorFinding>, PageError> 
     }
     let mut open =
         last_doctor_report(&ctx.panel.services, &ctx.view)?.map(|report| report.findings).unwrap_or_default();
-    open.retain(|finding| needs_attention(ctx, finding));
+    open.retain(DoctorFinding::needs_attention);
     Ok(open)
 }
 

@@ -2,7 +2,7 @@
 
 use crate::harness::{Harness, assert_has, confirm};
 use operations::FindingStatus;
-use panel::{PanelMemory, server::percent_encode};
+use panel::server::percent_encode;
 use registry::tld::Policy;
 
 const PATH: &str = "/readiness/finding";
@@ -40,7 +40,7 @@ async fn a_finding_is_expected_only_with_its_status_and_its_message() {
         (Vec::new(), false),
     ] {
         let is_demo = !expected.is_empty();
-        let harness = Harness::with_memory(PanelMemory::default().expecting(expected));
+        let harness = Harness::expecting(&expected);
         let page = harness.get("operator", "/readiness").await;
         assert_has(&page, &[MESSAGE, "finding?id=backup"]);
         assert_eq!(page.text.contains("id=\"demo-checklist\""), is_listed, "{}", page.text);
