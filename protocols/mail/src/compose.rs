@@ -41,7 +41,7 @@ pub(crate) enum DraftOutcome {
 
 /// The address and content of a mail.
 pub(crate) struct MailDraft {
-    to: String,
+    to: Vec<String>,
     message_id: String,
     at: Timestamp,
     text: Text,
@@ -89,15 +89,15 @@ pub(crate) fn prepare(
             return Ok(DraftOutcome::Dropped("it has waited too long for a mail server"));
         }
         OutboxItem::Mail(mail) => match registrant_mail(view, keys, settings, mail, next.at)? {
-            Ok(Some(written)) => written,
+            Ok(Some((to, text, request))) => (vec![to], text, request),
             Ok(None) => return Ok(DraftOutcome::Dropped(OUTDATED)),
             Err(reason) => return Ok(DraftOutcome::Unreadable(reason.to_string())),
         },
-        OutboxItem::Alert(alert) => match &settings.staff {
-            Some(staff) => {
-                (staff.clone(), staff_mail(alert, Timestamp(view.header().state_time), &settings.pages), None)
+        OutboxItem::Alert(alert) => match crate::staff_addresses::find(view, keys, settings)? {
+            Ok(staff) => {
+                (staff, staff_mail(alert, Timestamp(view.header().state_time), &settings.pages), None)
             }
-            None => return Ok(DraftOutcome::Dropped("[mail] has no address for staff")),
+            Err(reason) => return Ok(DraftOutcome::Unreadable(reason.to_string())),
         },
     };
 

@@ -25,6 +25,7 @@ mod registrant_message;
 mod send_loop;
 mod settings;
 pub mod smtp;
+mod staff_addresses;
 pub mod template;
 mod user_mail;
 pub mod verification_provider;

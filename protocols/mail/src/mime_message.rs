@@ -6,12 +6,12 @@ use mail_builder::{MessageBuilder, headers::text::Text};
 use registry::{Timestamp, types::idn::ascii_email};
 use std::str::FromStr;
 
-/// A mail to one recipient, ready to be sent.
+/// A mail that is ready to be sent.
 #[derive(Clone)]
 pub struct EncodedMail {
     /// Where it returns to if it can't be delivered.
     pub sender: String,
-    pub to: String,
+    pub to: Vec<String>,
     pub bytes: Vec<u8>,
 }
 
@@ -61,8 +61,8 @@ pub struct MailSender {
 /// The headers of a mail.
 #[derive(Clone, Copy, Debug)]
 pub struct MailHeaders<'a> {
-    /// The address alone. The recipient's name may be anything that somebody typed.
-    pub to: &'a str,
+    /// The addresses alone. A recipient's name may be anything that somebody typed.
+    pub to: &'a [String],
     pub subject: &'a str,
     /// Without angle brackets.
     pub message_id: &'a str,
@@ -93,7 +93,10 @@ pub(crate) fn compose_with(
     text: &str,
     attachments: &[Attachment],
 ) -> Result<EncodedMail, ComposeError> {
-    let to = parse_address(&ascii_email(headers.to)).ok_or(ComposeError::Recipient)?;
+    let mut to = Vec::new();
+    for address in headers.to {
+        to.push(parse_address(&ascii_email(address)).ok_or(ComposeError::Recipient)?.to_string());
+    }
     let Mailbox { name, address } = &sender.from;
     let builder = MessageBuilder::new();
     let builder = match name.as_str() {
@@ -102,7 +105,7 @@ pub(crate) fn compose_with(
     };
 
     let builder = builder
-        .to(to.to_string())
+        .to(to.clone())
         .subject(one_line(headers.subject))
         .date(headers.at.0.div_euclid(1000))
         .message_id(one_line(headers.message_id))
@@ -115,7 +118,7 @@ pub(crate) fn compose_with(
         builder.attachment(file.media_type, file.name.as_str(), file.bytes.as_slice())
     });
     let bytes = builder.write_to_vec()?;
-    Ok(EncodedMail { sender: sender.returns.clone(), to: to.to_string(), bytes })
+    Ok(EncodedMail { sender: sender.returns.clone(), to, bytes })
 }
 
 /// Whatever is in a header stays there.
@@ -137,7 +140,9 @@ mod tests {
         let from = "Régistry <noreply@registry.example>".parse().unwrap();
         let sender = MailSender { from, returns: "returns@registry.example".into() };
         let at = Timestamp(1_803_902_400_000);
-        let headers = MailHeaders { to, subject, message_id: "1.0.0.a@registry.example", language: "en", at };
+        let to = [to.to_owned()];
+        let headers =
+            MailHeaders { to: &to, subject, message_id: "1.0.0.a@registry.example", language: "en", at };
         compose(&sender, headers, text).map(|mail| String::from_utf8(mail.bytes).unwrap())
     }
 

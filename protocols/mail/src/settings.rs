@@ -51,7 +51,8 @@ impl MailSettings {
         let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
         let message_id = format!("test.{}@{}", now.as_nanos(), self.domain());
         let at = Timestamp(i64::try_from(now.as_millis()).unwrap_or_default());
-        let headers = MailHeaders { to, subject: &subject, message_id: &message_id, language: "en", at };
+        let to = [to.to_owned()];
+        let headers = MailHeaders { to: &to, subject: &subject, message_id: &message_id, language: "en", at };
         let mail = compose(&self.sender, headers, &text)?;
         let mut connection = self.server.open().await?;
         let sent = connection.send(&mail).await;

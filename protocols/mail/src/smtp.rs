@@ -193,7 +193,7 @@ impl SmtpConnection {
         !self.stream.has_broken()
     }
 
-    /// Sends a mail to one recipient.
+    /// Sends a mail. It counts as sent if the server takes it for any of its recipients.
     ///
     /// # Errors
     /// [`DeliveryError`]. After some of them the connection is closed: see [`SmtpConnection::is_usable`].
@@ -202,7 +202,7 @@ impl SmtpConnection {
             parse_address(text).ok_or_else(|| DeliveryError::NoMailbox("the address is malformed".into()))
         };
         let from = address(&mail.sender)?;
-        let to = address(&mail.to)?;
+        let recipients = mail.to.iter().map(|to| address(to)).collect::<Result<Vec<_>, _>>()?;
 
         let takes_eight_bits = self.stream.server_info().supports_feature(Extension::EightBitMime);
         let body = MailParameter::Body(MailBodyParameter::EightBitMime);
@@ -212,8 +212,14 @@ impl SmtpConnection {
             return Err(DeliveryError::Unavailable(error.describe("MAIL FROM")));
         }
 
-        if let Err(error) = self.send_command(Rcpt::new(to, Vec::new())).await {
-            return Err(self.classify_error("RCPT TO", &error).await);
+        let mut refused = 0;
+        for to in recipients {
+            let Err(error) = self.send_command(Rcpt::new(to, Vec::new())).await else { continue };
+            refused += 1;
+            let is_session_over = matches!(error.code(), None | Some(421));
+            if is_session_over || refused == mail.to.len() {
+                return Err(self.classify_error("RCPT TO", &error).await);
+            }
         }
 
         match self.send_command(Data).await {
