@@ -1,11 +1,16 @@
-//! Runs the checks regularly, and exports the last result.
+//! Runs the checks regularly, notifies staff of their failures, and exports the last result.
 
-use crate::{jobs::Jobs, metrics::zones::encode_family};
-use config::ConfiguredRole;
-use job::{JobRegistry, JobSpec};
-use operations::{DoctorCheck, Services, last_doctor_report, run_doctor};
+use crate::{consensus::may_act_externally, jobs::Jobs, metrics::zones::encode_family};
+use config::{ClusterFile, ConfiguredRole};
+use job::JobSpec;
+use operations::{ApiError, DoctorCheck, FailureWatch, Services, last_doctor_report, run_doctor};
 use prometheus_client::{collector::Collector, encoding::DescriptorEncoder, registry::Registry};
-use std::{fmt, sync::Arc, time::Duration};
+use registry::{Actor, Command, cluster::failures};
+use std::{
+    fmt,
+    sync::Arc,
+    time::{Duration, Instant},
+};
 use storage::Store;
 use tokio::task::JoinSet;
 
@@ -21,24 +26,46 @@ const SPEC: JobSpec = JobSpec {
 pub fn start(
     tasks: &mut JoinSet<()>,
     metrics: &mut Registry,
+    file: &ClusterFile,
     role: ConfiguredRole,
     jobs: &Jobs,
     services: &Arc<Services>,
 ) {
-    if role.holds_keys() {
-        tasks.spawn(run_checks(jobs.job_registry.clone(), services.clone()));
-        let store = jobs.cluster.store().clone();
-        metrics.register_collector(Box::new(DoctorCollector { services: services.clone(), store }));
+    if !role.holds_keys() {
+        return;
     }
+
+    tasks.spawn(run_checks(jobs.clone(), services.clone(), file.mail.is_some()));
+    let store = jobs.cluster.store().clone();
+    metrics.register_collector(Box::new(DoctorCollector { services: services.clone(), store }));
 }
 
 /// Runs until the task is dropped. A finding doesn't fail the job, because findings have their own alert.
-async fn run_checks(job_registry: JobRegistry, services: Arc<Services>) {
-    let every = job_registry.scale("doctor", SPEC.every);
-    let mut job = job_registry.register("doctor", JobSpec { every, ..SPEC });
+async fn run_checks(jobs: Jobs, services: Arc<Services>, has_mail_server: bool) {
+    let every = jobs.job_registry.scale("doctor", SPEC.every);
+    let mut job = jobs.job_registry.register("doctor", JobSpec { every, ..SPEC });
+    let mut watch = FailureWatch::new(jobs.job_registry.speedup("doctor"));
+
+    // Without a mail server, the mails would wait until they are long outdated. Nodes can see the network differently,
+    // so only the leader decides. The others watch too, so that a change of the leader doesn't begin the wait again.
+    let is_notifying = || has_mail_server && may_act_externally(&jobs.cluster);
     loop {
         job.wait().await;
-        job.run(Box::pin(run_doctor(&services, false))).await;
+        let work = async {
+            let report = Box::pin(run_doctor(&services, false)).await?;
+            let notified = failures::notified(&jobs.cluster.store().view())?;
+            if let Some(news) = watch.observe(&report, &notified, Instant::now())
+                && is_notifying()
+            {
+                // It is refused below its feature level, or if another leader was faster.
+                Box::pin(jobs.submit(Command::FailureNotify(Box::new(news)), Actor::System)).await?;
+            }
+            Ok::<(), ApiError>(())
+        };
+        job.run(work).await;
+        if is_notifying() {
+            job.next_in(watch.pause());
+        }
     }
 }
 

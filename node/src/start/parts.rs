@@ -106,7 +106,7 @@ pub fn start(
     metrics.register_collectors(file, &jobs, &fleet);
     peer_requests::register_handler(&jobs, &drills, &challenges, &observer, &fleet);
     let services = build_services(context, &jobs, observer, drills, fleet);
-    doctor::start(tasks, &mut metrics.registry, context.section().role, &jobs, &services);
+    doctor::start(tasks, &mut metrics.registry, file, context.section().role, &jobs, &services);
 
     Ok(NodeParts { jobs, services, backups, challenges, command_log, restarts })
 }

@@ -250,12 +250,10 @@ fn signing(status: &SigningStatus, has_open_import: bool) -> Option<DoctorFindin
 }
 
 fn severity(kind: ProblemKind) -> FindingStatus {
-    use ProblemKind::{
-        AlgorithmUnsupported, DsMissing, DsStray, ParentUnknown, ServerBehind, SignatureExpiring,
-    };
+    use ProblemKind::{AlgorithmUnsupported, DsMissing, DsStray, ParentUnknown, ServerBehind};
     match kind {
         ParentUnknown | AlgorithmUnsupported => FindingStatus::Unknown,
-        DsMissing | DsStray | ServerBehind | SignatureExpiring => FindingStatus::Warning,
+        DsMissing | DsStray | ServerBehind => FindingStatus::Warning,
         _ => FindingStatus::Failure,
     }
 }
@@ -272,4 +270,14 @@ fn validation(zone: &str, answer: &Probe<bool>) -> Option<DoctorFinding> {
             "Correct this zone's other findings, and wait until the resolver's cache has expired.",
         ),
     )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn expiring_signatures_are_a_failure_so_that_staff_get_a_mail_in_time() {
+        assert_eq!(severity(ProblemKind::SignatureExpiring), FindingStatus::Failure);
+    }
 }

@@ -8,6 +8,7 @@ mod budget_checks;
 mod cluster_checks;
 mod data_checks;
 mod dns_checks;
+mod failure_watch;
 mod finding;
 mod growth_checks;
 mod icann_checks;
@@ -23,6 +24,7 @@ mod user_checks;
 mod value_check;
 
 pub use accept::*;
+pub use failure_watch::FailureWatch;
 pub use finding::*;
 pub use observations::*;
 pub use run::*;

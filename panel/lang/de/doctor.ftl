@@ -66,3 +66,4 @@ doctor-check-login = Erste Anmeldung
 doctor-check-password-only = Mehr als ein Passwort
 did-finding-accept = Befund akzeptiert oder wieder geöffnet
 done-finding-accept = Ihre Entscheidung zu { $name } ist gespeichert.
+did-failure-notify = Mitarbeitende über Fehler oder deren Ende benachrichtigt

@@ -66,3 +66,4 @@ doctor-check-login = First login
 doctor-check-password-only = More than a password
 did-finding-accept = Finding accepted or reopened
 done-finding-accept = Your decision about { $name } is saved.
+did-failure-notify = Staff notified of failures or their end

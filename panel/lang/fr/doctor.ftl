@@ -66,3 +66,4 @@ doctor-check-login = Première connexion
 doctor-check-password-only = Plus qu’un mot de passe
 did-finding-accept = Constat accepté ou rouvert
 done-finding-accept = Votre décision sur { $name } est enregistrée.
+did-failure-notify = Personnel averti d’échecs ou de leur fin

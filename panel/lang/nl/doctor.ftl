@@ -66,3 +66,4 @@ doctor-check-login = Eerste aanmelding
 doctor-check-password-only = Meer dan een wachtwoord
 did-finding-accept = Bevinding geaccepteerd of heropend
 done-finding-accept = Uw besluit over { $name } is opgeslagen.
+did-failure-notify = Medewerkers geïnformeerd over fouten of het einde ervan

@@ -360,6 +360,16 @@ mass-change-alert =
         Innerhalb einer Stunde gab es { $names } gleichartige Änderungen oder Transferanfragen für Domains des Registrars { $registrar }, und weitere können folgen. Fragen Sie nach, ob das beabsichtigt ist. Falls nicht, frieren Sie den Registrar ein und machen Sie die Änderungen rückgängig.
 
         Sie stehen im Audit-Log:
+failures-begun =
+    .subject = Prüfungen schlagen fehl: { $checks }
+    .text = Diese Prüfungen der Registry schlagen fehl. Sie erhalten eine weitere E-Mail, wenn das vorbei ist.
+failures-ended =
+    .subject = Behoben: { $checks }
+    .text = Diese Fehler sind vorbei oder wurden akzeptiert. Sie wurden wie folgt gemeldet.
+failures-item =
+    .text = - { $id }: { $message }
+failures-remedy =
+    .text = `namingo-admin doctor` zeigt, was zu tun ist, ebenso diese Seite:
 service-silent =
     .subject = Der Verifizierungsdienst ist seit dem { $date } nicht erreichbar
     .text =

@@ -332,6 +332,16 @@ mass-change-alert =
         Within an hour, there were { $names } changes or transfer requests of one kind for domains of the registrar { $registrar }, and more may follow. Ask it whether this is intended. If not, freeze the registrar and undo the changes.
 
         The audit log lists them:
+failures-begun =
+    .subject = Checks failing: { $checks }
+    .text = These checks of the registry fail. You get one more mail when that is over.
+failures-ended =
+    .subject = Resolved: { $checks }
+    .text = These failures are over, or staff have accepted them. They were reported as follows.
+failures-item =
+    .text = - { $id }: { $message }
+failures-remedy =
+    .text = `namingo-admin doctor` shows what to do, and so does this page:
 service-silent =
     .subject = The verification provider has been unreachable since { $date }
     .text =

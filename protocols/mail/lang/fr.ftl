@@ -360,6 +360,16 @@ mass-change-alert =
         En une heure, les domaines du bureau d’enregistrement { $registrar } ont fait l’objet de { $names } modifications ou demandes de transfert du même type, et d’autres peuvent suivre. Demandez-lui si c’est voulu. Sinon, gelez son compte et annulez les modifications.
 
         Elles figurent dans le journal d’audit.
+failures-begun =
+    .subject = Vérifications en échec : { $checks }
+    .text = Ces vérifications du registre échouent. Vous recevrez un autre e-mail quand ce sera terminé.
+failures-ended =
+    .subject = Résolu : { $checks }
+    .text = Ces échecs sont terminés, ou le personnel les a acceptés. Ils avaient été signalés comme suit.
+failures-item =
+    .text = - { $id }: { $message }
+failures-remedy =
+    .text = `namingo-admin doctor` indique la marche à suivre, tout comme cette page :
 service-silent =
     .subject = Le prestataire de vérification est injoignable depuis le { $date }
     .text =

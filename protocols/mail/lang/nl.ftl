@@ -360,6 +360,16 @@ mass-change-alert =
         Binnen een uur waren er { $names } gelijksoortige wijzigingen of verhuisverzoeken voor domeinen van de registrar { $registrar }, en er kunnen er meer volgen. Vraag na of dat de bedoeling is. Zo niet, bevries dan de registrar en maak de wijzigingen ongedaan.
 
         Ze staan in het auditlog:
+failures-begun =
+    .subject = Controles mislukken: { $checks }
+    .text = Deze controles van de registry mislukken. U krijgt nog een e-mail wanneer dat voorbij is.
+failures-ended =
+    .subject = Opgelost: { $checks }
+    .text = Deze fouten zijn voorbij of geaccepteerd. Ze zijn als volgt gemeld.
+failures-item =
+    .text = - { $id }: { $message }
+failures-remedy =
+    .text = `namingo-admin doctor` toont wat u moet doen, net als deze pagina:
 service-silent =
     .subject = De verificatiedienst is sinds { $date } onbereikbaar
     .text =

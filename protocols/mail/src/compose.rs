@@ -272,6 +272,10 @@ fn staff_mail(alert: &StaffAlert, now: Timestamp, pages: &str) -> Text {
 
     let mut link = None;
     let (text, args) = match alert {
+        StaffAlert::FailuresBegun { failures } => {
+            return crate::failure_notices::begun(failures, language, pages);
+        }
+        StaffAlert::FailuresEnded { failures } => return crate::failure_notices::ended(failures, language),
         StaffAlert::MassChange { registrar, since, delegations } => {
             link = Some(format!("{pages}{}", changes_path(registrar, *since)));
             let count = u64::from(*delegations);

@@ -15,6 +15,7 @@ mod change_notices;
 mod compose;
 mod dnssec_notices;
 mod error;
+mod failure_notices;
 mod freeze_notices;
 mod implicit_tls;
 mod invoice_mail;

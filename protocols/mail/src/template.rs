@@ -156,11 +156,10 @@ impl MailContent {
         }
 
         if let Some(link) = &self.link {
-            // mails to users, about cases and about mass changes introduce their link themselves
-            if !sections
-                .iter()
-                .any(|part| ["user-", "case-", "mass-change"].iter().any(|it| part.template.starts_with(it)))
-            {
+            // mails to users, and about cases, mass changes and failures, introduce their link themselves
+            if !sections.iter().any(|part| {
+                ["user-", "case-", "mass-change", "failures-"].iter().any(|it| part.template.starts_with(it))
+            }) {
                 paragraphs(&mut text, &language.t("link"));
             }
             // alone in its line and never broken, so that every program finds its end

@@ -184,9 +184,10 @@ pub fn required_permission(command: &Command, by: &Actor) -> Option<Permission> 
         Command::InboxMailSet(set) if is_self(&set.name) => None,
         Command::UserInvite(_) | Command::UserEmailSet(_) | Command::InboxMailSet(_) => Some(UserManage),
         Command::RegistrarAccredit(_) | Command::RegistrarOnboard(_) => Some(RegistrarManage),
-        Command::FindingAccept(_) | Command::InboxMailSend(_) | Command::DataRepair(_) => {
-            Some(ClusterOperate)
-        }
+        Command::FindingAccept(_)
+        | Command::FailureNotify(_)
+        | Command::InboxMailSend(_)
+        | Command::DataRepair(_) => Some(ClusterOperate),
         Command::SessionAuthenticate(_) | Command::CredentialsUpdate(_) => None,
         Command::UserLinkUse(_)
         | Command::PasswordResetRequest(_)

@@ -507,6 +507,8 @@ commands! {
         approval never, locks unrelated, loss money, resend no, step_up never;
     RecoveryKeySet(crate::crypto::recovery_key::RecoveryKeySet) "recovery_key_set" since 10, family Other,
         approval always, locks unrelated, loss setting, resend no, step_up never;
+    FailureNotify(Box<crate::cluster::failures::FailureNotify>) "failure_notify" since 10, family Other,
+        approval never, locks unrelated, loss routine, resend no, step_up never;
 }
 
 impl Command {

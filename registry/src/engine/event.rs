@@ -116,6 +116,10 @@ pub enum StaffAlert {
     CaseUnanswered { case: u64 },
     /// A registrar's domains change or leave unusually fast. `delegations` counts the changes.
     MassChange { registrar: String, since: Timestamp, delegations: u32 },
+    /// Checks of `doctor` have turned to failure.
+    FailuresBegun { failures: Vec<crate::cluster::failures::CheckFailure> },
+    /// Those failures are over, or accepted.
+    FailuresEnded { failures: Vec<crate::cluster::failures::CheckFailure> },
 }
 
 /// What registrars pay for. The order is replicated: append only.

@@ -67,8 +67,8 @@ words! {
             "Who did what and when, the old values, and the reasons that staff gave, also for viewing personal \
              data.",
         Cluster = "the cluster" =>
-            "Nodes, the fingerprints of certificates and keys, the recovery key's public half, drills, and accepted \
-             findings.",
+            "Nodes, the fingerprints of certificates and keys, the recovery key's public half, drills, accepted \
+             findings, and current failures.",
         Ciphertext = "sealed values" =>
             "Only their length, and what they belong to.",
     }

@@ -362,6 +362,7 @@ declare! {
     DRAFT reveals Policies: none();
     DRILL reveals Cluster: none();
     ACCEPTED_FINDING reveals Cluster: none();
+    NOTIFIED_FAILURE reveals Cluster: none();
     SKIPPED_NUMBERS reveals Cluster: none();
     RESTRICTION reveals Locks: link("domain", &DOMAIN, |name, _| vec![name.clone()])
         .repair(Stage::Link, "removes the row", |ctx, name, it| Ok(restriction::write(ctx, name, Some(it), None)?))

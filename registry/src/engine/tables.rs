@@ -343,6 +343,9 @@ pub const DATA_REPAIR: Table<u8, crate::integrity::RepairState> = Table::new(48,
 pub const DRILL: Table<i64, Drill> = Table::new(95, "drill");
 /// The id of a finding of `doctor` → who accepted it, and what it said then.
 pub const ACCEPTED_FINDING: Table<String, AcceptedFinding> = Table::new(240, "accepted_finding");
+/// The id of a failure of `doctor` → what staff were told of it, until it is over.
+pub const NOTIFIED_FAILURE: Table<String, crate::cluster::failures::CheckFailure> =
+    Table::new(247, "notified_failure");
 /// (series, year or 0, the number before a gap) → the number after it.
 pub const SKIPPED_NUMBERS: Table<(u8, u32, u64), u64> = Table::new(101, "skipped_numbers");
 

@@ -389,6 +389,7 @@ pinned! { commands Command {
     DisclosureEnter = disclosure::letter("a.test", "crime", T),
     AccountClose = crate::billing::closed_accounts::close("alpha", "EUR"),
     RecoveryKeySet = crate::key_rotation::set_recovery_key(1, 1),
+    FailureNotify = Command::FailureNotify(Box::default()),
 } }
 
 pinned! { number_series NumberSeries {

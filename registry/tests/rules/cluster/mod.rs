@@ -1,6 +1,7 @@
 //! What the state records about its cluster: nodes, drills, restores and the test clock.
 
 mod drill_history;
+mod failures;
 mod lost_changes;
 pub mod node_ids;
 pub mod skipped_numbers;

@@ -42,6 +42,8 @@ pinned! { staff_alerts StaffAlert {
     CaseDeadline = StaffAlert::CaseDeadline { case: 1, category: Category::Urs, due: T },
     CaseUnanswered = StaffAlert::CaseUnanswered { case: 1 },
     MassChange = StaffAlert::MassChange { registrar: String::new(), since: T, delegations: 1 },
+    FailuresBegun = StaffAlert::FailuresBegun { failures: Vec::new() },
+    FailuresEnded = StaffAlert::FailuresEnded { failures: Vec::new() },
 } }
 
 pinned! { mail_notices MailNoticeKind {

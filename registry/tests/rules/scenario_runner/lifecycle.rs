@@ -242,6 +242,9 @@ impl LifecycleRunner<'_> {
                             format!("case {case}")
                         }
                         StaffAlert::MassChange { registrar, .. } => format!("{registrar} mass change"),
+                        StaffAlert::FailuresBegun { .. } | StaffAlert::FailuresEnded { .. } => {
+                            "doctor".to_owned()
+                        }
                         StaffAlert::ProviderSilent { .. } => "service".to_owned(),
                         StaffAlert::DisclosureDeadline { name, due, .. } => {
                             let left = (due.0 - row.due.unwrap_or(row.at).0) / 3_600_000;
