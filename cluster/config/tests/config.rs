@@ -134,6 +134,7 @@ fn a_written_file_reads_back() {
         drills: true,
         panel_url: Some("https://registry.example/".into()),
         acme: Some(acme()),
+        heartbeat_url_file: Some("heartbeat.url".into()),
         translations_dir: Some("texts".into()),
         invoice_fonts: vec!["a.ttf".into(), "b.otf".into()],
         epp_public_address: "epp.nic.example:700".parse().ok(),
@@ -249,7 +250,7 @@ fn each_error_names_file_line_and_key() {
         (
             "name = \"example\"",
             "colour = \"a\"",
-            ":2: cluster.colour: unknown key; valid keys are name, data_dir, profile, log_keep_mib, das_memory_mib, das_single_digit, state_cache_mib, drills, panel_url, translations_dir, invoice_fonts, epp_public_address",
+            ":2: cluster.colour: unknown key; valid keys are name, data_dir, profile, log_keep_mib, das_memory_mib, das_single_digit, state_cache_mib, drills, panel_url, translations_dir, invoice_fonts, epp_public_address, heartbeat_url_file",
         ),
         (
             "data_dir = \"data\"",

@@ -116,7 +116,7 @@ pub fn problems(file: &ClusterFile, id: u64) -> Vec<FatalError> {
     found.extend(check_invoice_fonts(file).err());
 
     if section.role.holds_keys() {
-        found.extend(feed_header_problems(file));
+        found.extend(secret_file_problems(file));
         found.extend(check_webhook_ca(file).err());
         found.extend(check_backup_bucket(file).err());
     } else {
@@ -166,12 +166,11 @@ fn check_invoice_fonts(file: &ClusterFile) -> NodeResult {
     Ok(())
 }
 
-fn feed_header_problems(file: &ClusterFile) -> Vec<FatalError> {
+fn secret_file_problems(file: &ClusterFile) -> Vec<FatalError> {
+    let feed_headers = file.feeds.values().filter_map(|feed| feed.header_file.as_ref());
     let mut found = Vec::new();
-    for feed in file.feeds.values() {
-        let Some(path) = &feed.header_file else { continue };
-
-        // The header is a secret on the first line of its file, like the mail server's password.
+    for path in feed_headers.chain(&file.heartbeat_url_file) {
+        // The secret is on the first line of its file, like the mail server's password.
         if let Err(error) = mail::smtp::read_password(&file.resolve(path)) {
             found.push(FatalError::new(error));
         }

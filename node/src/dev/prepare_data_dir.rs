@@ -194,6 +194,7 @@ fn cluster_file(options: &DevOptions) -> Result<ClusterFile, FatalError> {
         das_single_digit: false,
         state_cache_mib: DEFAULT_STATE_CACHE_MIB,
         drills: true,
+        heartbeat_url_file: None,
         translations_dir: None,
         invoice_fonts: Vec::new(),
         epp_public_address: None,

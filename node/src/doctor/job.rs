@@ -35,7 +35,11 @@ pub fn start(
         return;
     }
 
-    tasks.spawn(run_checks(jobs.clone(), services.clone(), file.mail.is_some()));
+    let has_mail_server = file.mail.is_some();
+    tasks.spawn(run_checks(jobs.clone(), services.clone(), has_mail_server));
+    if let Some(path) = &file.heartbeat_url_file {
+        tasks.spawn(super::heartbeat::run(jobs.clone(), file.resolve(path), has_mail_server));
+    }
     let store = jobs.cluster.store().clone();
     metrics.register_collector(Box::new(DoctorCollector { services: services.clone(), store }));
 }

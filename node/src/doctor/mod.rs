@@ -5,6 +5,7 @@
 
 mod addresses;
 mod certificates;
+mod heartbeat;
 mod job;
 mod peers;
 mod public_services;

@@ -90,6 +90,7 @@ fn files_of_role(file: &ClusterFile, node: u64) -> Vec<&str> {
         paths.extend(file.service.iter().map(|service| service.secret_file.as_path()));
         paths.extend(file.feeds.values().filter_map(|feed| feed.header_file.as_deref()));
         paths.extend(file.stripe.iter().map(|stripe| stripe.key_file.as_path()));
+        paths.extend(file.heartbeat_url_file.as_deref());
         paths.extend(file.webhooks.ca_file.as_deref());
         paths.extend(
             file.backup.iter().filter(|backup| !backup.is_directory()).map(|_| Path::new("s3-credentials")),

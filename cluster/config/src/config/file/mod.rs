@@ -67,6 +67,8 @@ pub struct ClusterFile {
     pub state_cache_mib: u32,
     /// Whether `namingo-admin drill` may cause faults here.
     pub drills: bool,
+    /// A file with the URL that the leader calls to show that there is one. Whoever knows the URL can do that too.
+    pub heartbeat_url_file: Option<PathBuf>,
     /// The operator's own texts and languages.
     pub translations_dir: Option<PathBuf>,
     /// Fonts for the scripts that the built-in font of PDF invoices lacks.

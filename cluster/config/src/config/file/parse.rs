@@ -51,6 +51,7 @@ const CLUSTER: &[&str] = &[
     "translations_dir",
     "invoice_fonts",
     "epp_public_address",
+    "heartbeat_url_file",
 ];
 const REPOSITORY: &[&str] = &[
     "name",
@@ -169,6 +170,7 @@ fn read_file(path: &Path, root: &Section<'_>) -> Result<ClusterFile, ConfigError
             .unwrap_or(DEFAULT_STATE_CACHE_MIB),
         drills: cluster.flag("drills")?.unwrap_or(false),
         epp_public_address: cluster.node_address("epp_public_address")?,
+        heartbeat_url_file: cluster.optional_text("heartbeat_url_file")?.map(PathBuf::from),
         translations_dir: cluster.optional_text("translations_dir")?.map(PathBuf::from),
         invoice_fonts: cluster.texts("invoice_fonts")?.into_iter().flatten().map(PathBuf::from).collect(),
         repository: RepositoryConfig {

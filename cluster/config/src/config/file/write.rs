@@ -44,6 +44,14 @@ impl Display for ClusterFile {
                 "where registrars reach EPP, as the panel tells them",
             )?;
         }
+        if let Some(path) = &self.heartbeat_url_file {
+            key(
+                f,
+                "heartbeat_url_file",
+                &quoted(&path.to_string_lossy()),
+                "the leader calls its URL each minute",
+            )?;
+        }
         if let Some(dir) = &self.translations_dir {
             key(f, "translations_dir", &quoted(&dir.to_string_lossy()), "your own texts and languages")?;
         }
