@@ -174,7 +174,7 @@ mod tests {
     #[test]
     fn a_broken_backup_location_gives_one_mail_in_time_although_voters_notice_it_in_turn() {
         for first in 0..135 {
-            // A voter notices up to 330 s late: it waits for an upload, and shares an observation.
+            // Each waits a minute for an upload, and two of them reuse an observation for 270 s more.
             let sent = simulate(first, u64::MAX, |second| {
                 let mut findings = Vec::new();
                 for (node, noticed) in [("node-1", 60), ("node-2", 330), ("node-3", 330)] {
@@ -208,7 +208,7 @@ mod tests {
 
     #[test]
     fn a_failure_that_flaps_stays_one() {
-        let flapping = |second| outage(second < 120 * MINUTE && second % (20 * MINUTE) < 10 * MINUTE);
+        let flapping = |second: u64| outage(second < 120 * MINUTE && second % (20 * MINUTE) < 10 * MINUTE);
         assert_eq!(mails(flapping), ["begun nodes:node-3", "ended nodes:node-3"]);
     }
 

@@ -2,6 +2,7 @@
 
 mod cluster;
 mod dns;
+mod failure_mails;
 mod gtld;
 mod registry_data;
 

@@ -6,7 +6,7 @@ use crate::{
     mail::delivery::{POLICY, create},
     node::background_jobs::jobs_at,
 };
-use ::mail::{MailDispatcher, MailSettings, SmtpServer, SmtpTls};
+use ::mail::{MailDispatcher, MailHeaders, MailSettings, SmtpServer, SmtpTls};
 use registry::{
     Actor, Backend, Command, Freshness, Outcome, Standalone, SvTrid, SvTridGenerator, Timestamp, Unavailable,
     WriteClient,
@@ -177,8 +177,7 @@ fn verifying_registry() -> Fixture {
     fixture
 }
 
-/// Runs the mail queue until the runtime is dropped.
-fn run_queue(backend: impl Backend, exim: &MailServer) -> (tokio::runtime::Runtime, job::JobRegistry) {
+fn settings_for(exim: &MailServer) -> MailSettings {
     let host = "127.0.0.1".into();
     let own_name = String::new();
     let server = SmtpServer {
@@ -189,8 +188,12 @@ fn run_queue(backend: impl Backend, exim: &MailServer) -> (tokio::runtime::Runti
         helo_name: own_name,
         speedup: 1,
     };
-    let settings =
-        MailSettings::new(server, "noreply@registry.example", None, None, LINK_BASE.into()).unwrap();
+    MailSettings::new(server, "noreply@registry.example", None, None, LINK_BASE.into()).unwrap()
+}
+
+/// Runs the mail queue until the runtime is dropped.
+fn run_queue(backend: impl Backend, exim: &MailServer) -> (tokio::runtime::Runtime, job::JobRegistry) {
+    let settings = settings_for(exim);
     let keys = Arc::new(fixture::keys());
     let svtrids = Arc::new(SvTridGenerator::new(2, 7));
     let runtime = tokio::runtime::Runtime::new().unwrap();
@@ -222,6 +225,30 @@ impl Backend for InterruptsOnce {
         assert!(self.1.swap(true, Ordering::AcqRel), "this run is interrupted on purpose");
         Backend::submit_for(&self.0, command, by, svtrid, client).await
     }
+}
+
+#[test]
+fn an_address_that_is_gone_keeps_a_mail_from_no_other_recipient() {
+    let ports = PortRange::take();
+    let Some(exim) = MailServer::start(&ports) else { return };
+    let settings = settings_for(&exim);
+    let send = async |users: [&str; 2]| {
+        let to = users.map(|user| format!("{user}@example.com"));
+        let headers = MailHeaders {
+            to: &to,
+            subject: "s",
+            message_id: "1@a.example",
+            language: "en",
+            at: Timestamp(0),
+        };
+        let mail = ::mail::compose(&settings.sender, headers, "text").unwrap();
+        settings.server.open().await.unwrap().send(&mail).await
+    };
+
+    let runtime = tokio::runtime::Runtime::new().unwrap();
+    assert!(runtime.block_on(send(["gone", "gone-too"])).is_err());
+    assert!(runtime.block_on(send(["gone", "ada"])).is_ok());
+    assert_eq!(header(&exim.wait_for(1)[0], "Envelope-to"), "ada@example.com");
 }
 
 #[test]
