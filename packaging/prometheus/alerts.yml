@@ -169,7 +169,15 @@ groups:
           summary: The partition {{ $labels.partition }} has a TLD that {{ $labels.instance }} doesn't list for it ({{ $labels.problem }}).
           docs: An edge's list of TLDs is wrong
 
-      # --- disks
+      # --- memory and disks
+
+      - alert: MemoryAlmostFull
+        expr: namingo_resident_memory_bytes / (namingo_machine_memory_bytes > 0) > 0.9
+        for: 5m
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $labels.instance }} holds {{ $value | humanizePercentage }} of the memory of its machine or container."
+          docs: Memory runs out
 
       - alert: DiskFull
         expr: namingo_disk_full == 1
@@ -227,6 +235,38 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} refuses writes: too much waits ({{ $labels.reason }})."
           docs: Registrars get 2400
+
+      - alert: CommandsSlow
+        # Logins wait for their hash, and writes wait while a registrar is at the limit of its budget.
+        expr: |
+          histogram_quantile(0.9, sum by (job, instance, verb, le) (rate(namingo_epp_command_seconds_bucket{verb!="login"}[5m]))) > 2
+          unless on (job, instance, verb) (
+            namingo_epp_command_seconds_count{verb!~".*:(check|info)"}
+            and on (job, instance) rate(namingo_registrar_writes_throttled_total[5m]) > 0
+          )
+        for: 10m
+        labels: { severity: ticket }
+        annotations:
+          summary: One {{ $labels.verb }} in ten takes over {{ $value | humanizeDuration }} at {{ $labels.instance }}.
+          docs: Responses are slow
+
+      - alert: QueriesSlow
+        expr: histogram_quantile(0.95, sum by (job, instance, service, le) (rate(namingo_query_seconds_bucket{service=~"whois|das|rdap"}[5m]))) > 0.5
+        for: 10m
+        labels: { severity: ticket }
+        annotations:
+          summary: One {{ $labels.service }} query in twenty takes over {{ $value | humanizeDuration }} at {{ $labels.instance }}.
+          docs: Responses are slow
+
+      - alert: QueriesFail
+        expr: |
+          sum by (job, instance, service) (rate(namingo_queries_total{answer="error"}[1m]))
+          / sum by (job, instance, service) (rate(namingo_queries_total[1m])) > 0.01
+        for: 3m
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $labels.instance }} answers {{ $value | humanizePercentage }} of its {{ $labels.service }} queries with an error."
+          docs: Queries fail
 
       - alert: ServiceFull
         expr: increase(namingo_connections_waited_total[5m]) > 0

@@ -304,6 +304,9 @@ pub struct NodeStats {
     /// The free and the whole space of the disk with this node's files, in bytes.
     pub disk: Option<(u64, u64)>,
     pub memory: StoreStats,
+    /// The memory of this process, and that of its machine or container. 0 if the system doesn't tell.
+    pub resident_bytes: u64,
+    pub machine_bytes: u64,
     pub writes: BackpressureStats,
     pub fast_failovers: u64,
     pub log_lines_lost: u64,
@@ -322,8 +325,9 @@ impl fmt::Debug for RaftCollector {
 
 impl Collector for RaftCollector {
     fn encode(&self, mut encoder: DescriptorEncoder<'_>) -> Result<(), fmt::Error> {
-        let NodeStats { status: s, has_quorum, ready, disk, memory, writes, fast_failovers, log_lines_lost } =
-            (self.0)();
+        let stats = (self.0)();
+        encode_memory(&mut encoder, &stats)?;
+        let NodeStats { status: s, has_quorum, ready, disk, memory, writes, .. } = stats;
         let das_index = memory.fingerprints.unwrap_or_default();
 
         // A leader that is cut off may still think that it leads, so it counts only with a quorum.
@@ -396,9 +400,9 @@ impl Collector for RaftCollector {
         encode_node_info(&mut encoder, &s)?;
         encode_clock_offsets(&mut encoder, &s.offsets)?;
         encode_refused_writes(&mut encoder, writes.refused)?;
-        encode_fast_failovers(&mut encoder, fast_failovers)?;
+        encode_fast_failovers(&mut encoder, stats.fast_failovers)?;
         let help = "Log lines that were dropped because their reader stalled";
-        encode_dropped_lines(&mut encoder, help, log_lines_lost)?;
+        encode_dropped_lines(&mut encoder, help, stats.log_lines_lost)?;
 
         let help = "State time: how fresh this node's answers are, as Unix time";
         encode_seconds(&mut encoder, "namingo_state_time", help, s.state_time.0 as f64 / 1000.0)?;
@@ -406,6 +410,13 @@ impl Collector for RaftCollector {
         let help = "Age of the oldest snapshot being read: the pages that it pins can't be used again";
         encode_seconds(&mut encoder, "namingo_oldest_snapshot_age", help, oldest)
     }
+}
+
+fn encode_memory(encoder: &mut DescriptorEncoder<'_>, stats: &NodeStats) -> fmt::Result {
+    let help = "The memory that this process holds; 0 if the system doesn't tell";
+    encode_gauge(encoder, "namingo_resident_memory_bytes", help, stats.resident_bytes)?;
+    let help = "The memory of its machine or container; 0 if the system doesn't tell";
+    encode_gauge(encoder, "namingo_machine_memory_bytes", help, stats.machine_bytes)
 }
 
 fn encode_build_info(encoder: &mut DescriptorEncoder<'_>) -> fmt::Result {

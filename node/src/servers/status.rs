@@ -3,7 +3,7 @@
 
 use crate::{
     consensus::RaftNode,
-    health::{NotReady, Readiness, ServingQuery},
+    health::{NotReady, Readiness, ServingQuery, resources},
     metrics::{NodeStats, RaftCollector, audience::Audience},
     process::logging,
 };
@@ -91,6 +91,8 @@ impl StatusServer {
             ready: readiness.is_ready(),
             disk: readiness.disk_space(),
             memory: cluster.store().stats(),
+            resident_bytes: resources::resident_bytes().unwrap_or_default(),
+            machine_bytes: config::machine_memory_mib().unwrap_or_default() << 20,
             writes: cluster.write_stats(),
             fast_failovers: cluster.fast_failovers(),
             log_lines_lost: logging::dropped_lines(),

@@ -35,12 +35,13 @@ const SHORTER_THRESHOLDS: [(&str, &str); 7] = [
     ("{what=\"log\"}) > 900", "{what=\"log\"}) > 5"),
 ];
 
-/// Alerts that a healthy test cluster can keep: it is not ready for production, and a single slow fsync on a shared disk
-/// stays in `DiskSlow`'s window for five minutes.
-const ENVIRONMENT_ALERTS: [&str; 2] = ["DoctorFindings", "DiskSlow"];
+/// Alerts that a healthy test cluster can keep: it is not ready for production, and a single slow fsync or response on a
+/// shared machine stays in its alert's window for five minutes.
+const ENVIRONMENT_ALERTS: [&str; 4] = ["DoctorFindings", "DiskSlow", "CommandsSlow", "QueriesSlow"];
 
 /// Alerts that one late scrape, heartbeat or DNS response causes. In production their waiting times absorb that.
-const TRANSIENT_ALERTS: [&str; 12] = [
+const TRANSIENT_ALERTS: [&str; 13] = [
+    "QueriesFail",
     "NodeNotServing",
     "NoNodeAnswers",
     "NodeDown",

@@ -4,7 +4,7 @@ use serde_json::json;
 use std::{fs, process::Command};
 
 /// The alerts that these tests look at. Others fire because a case lacks their series.
-const CHECKED: &str = "Job.*|Scrub.*|.*Mail.*|DiskSlow|.*Stalled|LinkStuck|LogConflict|VoterOverdue|LeaderSteppedAside|MetricsWithheld";
+const CHECKED: &str = "Job.*|Scrub.*|.*Mail.*|DiskSlow|.*Stalled|LinkStuck|LogConflict|VoterOverdue|LeaderSteppedAside|MetricsWithheld|CommandsSlow|Queries.*|Memory.*";
 
 /// Series with a value each minute, and the minute at which the alerts are checked.
 struct Case<'a>(&'a [(&'a str, &'a str)], u32);
@@ -133,4 +133,60 @@ fn stalled_writes_are_noticed_across_leaders() {
     let step_asides = [("namingo_raft_step_asides_total{job=\"namingo\"}", "0x4 1x70")];
     Case(&step_asides, 6).assert_fires("LeaderSteppedAside");
     Case(&step_asides, 70).assert_quiet();
+}
+
+/// A histogram with 60 samples a minute. `fast` counts those within 10 ms, and the others take up to 8 s.
+fn latencies(name: &str, labels: &str, fast: &'static str) -> Vec<(String, &'static str)> {
+    let bucket = |le: &str| format!("{name}_bucket{{{labels},le=\"{le}\"}}");
+    let count = format!("{name}_count{{{labels}}}");
+    vec![(bucket("0.01"), fast), (bucket("8"), "0+60x30"), (bucket("+Inf"), "0+60x30"), (count, "0+60x30")]
+}
+
+fn borrowed<'a>(series: &'a [(String, &'a str)]) -> Vec<(&'a str, &'a str)> {
+    series.iter().map(|(name, values)| (name.as_str(), *values)).collect()
+}
+
+#[test]
+fn slow_commands_are_noticed_unless_a_budget_delays_them() {
+    let commands = |verb: &str, fast, throttled| {
+        let mut series =
+            latencies("namingo_epp_command_seconds", &format!("job=\"namingo\",verb=\"{verb}\""), fast);
+        series.push((
+            "namingo_registrar_writes_throttled_total{job=\"namingo\",registrar=\"a\"}".into(),
+            throttled,
+        ));
+        series
+    };
+    Case(&borrowed(&commands("domain:create", "0+30x30", "0x30")), 15).assert_fires("CommandsSlow");
+    Case(&borrowed(&commands("domain:create", "0+58x30", "0x30")), 15).assert_quiet();
+    Case(&borrowed(&commands("domain:create", "0+30x30", "0+30x30")), 15).assert_quiet();
+    Case(&borrowed(&commands("domain:check", "0+30x30", "0+30x30")), 15).assert_fires("CommandsSlow");
+}
+
+#[test]
+fn slow_queries_are_noticed_but_no_long_zone_transfers() {
+    let queries =
+        |service: &str, fast| latencies("namingo_query_seconds", &format!("service=\"{service}\""), fast);
+    Case(&borrowed(&queries("rdap", "0+50x30")), 15).assert_fires("QueriesSlow");
+    Case(&borrowed(&queries("rdap", "0+59x30")), 15).assert_quiet();
+    Case(&borrowed(&queries("dns", "0+50x30")), 15).assert_quiet();
+}
+
+#[test]
+fn failing_queries_are_noticed_if_they_last() {
+    let found = ("namingo_queries_total{service=\"whois\",answer=\"found\"}", "0+1000x20");
+    let errors = "namingo_queries_total{service=\"whois\",answer=\"error\"}";
+    Case(&[found, (errors, "0+50x20")], 10).assert_fires("QueriesFail");
+    Case(&[found, (errors, "0+5x20")], 10).assert_quiet();
+    // All come in the sixth minute, as during a restart.
+    Case(&[found, (errors, "0x5 500x14")], 6).assert_quiet();
+}
+
+#[test]
+fn memory_that_runs_out_is_noticed_where_the_system_tells_it() {
+    let resident = ("namingo_resident_memory_bytes{job=\"namingo\"}", "950x10");
+    let machine = "namingo_machine_memory_bytes{job=\"namingo\"}";
+    Case(&[resident, (machine, "1000x10")], 6).assert_fires("MemoryAlmostFull");
+    Case(&[resident, (machine, "2000x10")], 6).assert_quiet();
+    Case(&[resident, (machine, "0x10")], 6).assert_quiet();
 }
