@@ -9,7 +9,7 @@ use registry::{
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// Ends a user's sessions, and refuses their credentials until the suspension is lifted. It never waits for approval.
+/// Ends a user's sessions, and refuses their credentials and API tokens until the suspension is lifted. It never waits for approval.
 #[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct SuspendUser {

@@ -81,7 +81,7 @@ pub struct DomainView {
     pub dependents_partial: bool,
     pub ds: Vec<DsRecord>,
     pub authinfo_set: bool,
-    /// Whether the authInfo is set, but is too old or has ended with the registrant's e-mail address.
+    /// Whether the authInfo is set, but is too old, or has ended with the registrant's e-mail address or the registrar's credentials.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub authinfo_expired: bool,
     pub life: LifecycleView,

@@ -56,7 +56,7 @@ impl MutationReply for RegistrarFrozen {
 pub struct UnfreezeRegistrar {
     /// The clID of the registrar
     pub handle: String,
-    /// A new EPP password. With it, the registrar's API tokens, its webhooks and its users' sessions end.
+    /// A new EPP password. With it, the registrar's API tokens, webhooks and authInfo end, and so do its users' credentials.
     #[serde(default)]
     #[arg(skip)]
     pub password: Option<Secret>,

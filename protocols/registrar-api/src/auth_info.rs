@@ -25,7 +25,7 @@ impl Call {
     pub fn proof(&self, view: &View, secret: Option<&str>, roid: Option<&str>) -> Result<AuthProof, Problem> {
         let Some(secret) = secret.filter(|secret| !secret.is_empty()) else { return Ok(AuthProof::Missing) };
         let stored = if self.is_about_contact() {
-            contact::info::find(view, &self.actor, &self.object)?.1.authinfo
+            contact::info::find(view, &self.actor, &self.object)?.1.unrevoked_authinfo(view)?
         } else {
             domain::info::authinfo_of(view, &domain::info::find(view, &self.actor, &self.object)?.1, roid)?
         };

@@ -1,11 +1,14 @@
-//! What the API writes to the security log: uses of tokens, changes of webhooks, refused permissions and views of contacts.
+//! What the API writes to the security log: uses of tokens, changes of credentials, refused permissions and views of contacts.
 
 use crate::{problem::Problem, request, route::Route, server::Connection};
 use axum::http::HeaderMap;
 use epp::session::security_events::is_denial;
 use registry::{
     Command, Freshness, SvTrid,
-    auth::api_token::{self, ApiCaller, ApiToken},
+    auth::{
+        api_token::{self, ApiCaller, ApiToken},
+        credential_table::AccessKind,
+    },
     registrar,
 };
 use security_log::{Client, EventKind, Interface, SecurityEvent};
@@ -45,12 +48,7 @@ impl Connection {
         command: &Command,
         svtrid: SvTrid,
     ) -> Option<SecurityEvent> {
-        if !matches!(
-            command,
-            Command::WebhookCreate(_) | Command::WebhookRotate(_) | Command::WebhookDelete(_)
-        ) {
-            return None;
-        }
+        AccessKind::changed_by(command)?;
         let event = self.client(&caller.handle, &caller.token).event(EventKind::Action, command.name());
         Some(SecurityEvent { svtrid: Some(svtrid.to_string()), ..event.about([command.object()]) })
     }

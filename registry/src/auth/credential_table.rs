@@ -7,7 +7,7 @@ use super::{
     RequestCredential,
     sign_in::{SecondFactor, UserLinkKind},
 };
-use crate::{registrar::CredentialKind, verification::LinkPurpose};
+use crate::{Command, registrar::CredentialKind, verification::LinkPurpose};
 use words::words;
 
 words! {
@@ -84,18 +84,22 @@ credentials! {
         ends [SetEppPassword, SuspendRegistrar, Freeze, ReplaceCredentials]
         pauses [RevokeEppCertificate, WithdrawNetwork];
     ApiToken "API token"
-        ends [RevokeApiToken, ReplaceCredentials] pauses [WithdrawNetwork, SuspendRegistrar, Freeze];
+        ends [RevokeApiToken, ReplaceCredentials] pauses [WithdrawNetwork, SuspendUser, SuspendRegistrar, Freeze];
     WebhookSecret "webhook secret"
         ends [DeleteWebhook, ReplaceCredentials] pauses [];
 
     UserPassword "user's password"
-        ends [ResetPassword, ResetTotp, Reinvite, RemoveUser] pauses [SuspendUser, ExpireUser, SuspendRegistrar, Freeze];
+        ends [ResetPassword, ResetTotp, Reinvite, RemoveUser, ReplaceCredentials]
+        pauses [SuspendUser, ExpireUser, SuspendRegistrar, Freeze];
     TotpSecret "TOTP secret"
-        ends [ResetTotp, Reinvite, RemoveUser] pauses [SuspendUser, ExpireUser, SuspendRegistrar, Freeze];
+        ends [ResetTotp, Reinvite, RemoveUser, ReplaceCredentials]
+        pauses [SuspendUser, ExpireUser, SuspendRegistrar, Freeze];
     RecoveryCode "recovery code"
-        ends [ResetTotp, Reinvite, RemoveUser] pauses [SuspendUser, ExpireUser, SuspendRegistrar, Freeze];
+        ends [ResetTotp, Reinvite, RemoveUser, ReplaceCredentials]
+        pauses [SuspendUser, ExpireUser, SuspendRegistrar, Freeze];
     Passkey "passkey"
-        ends [ResetTotp, Reinvite, RemoveUser] pauses [SuspendUser, ExpireUser, SuspendRegistrar, Freeze];
+        ends [ResetTotp, Reinvite, RemoveUser, ReplaceCredentials]
+        pauses [SuspendUser, ExpireUser, SuspendRegistrar, Freeze];
     PanelSession "panel session"
         ends [SignOut, ResetPassword, ResetTotp, Reinvite, SuspendUser, RemoveUser, Freeze, ReplaceCredentials]
         pauses [ExpireUser, SuspendRegistrar];
@@ -105,17 +109,20 @@ credentials! {
         ends [RemoveUnixUser, RemoveUser] pauses [SuspendUser, ExpireUser];
 
     MailedInvitation "mailed invitation"
-        ends [ResetPassword, ResetTotp, Reinvite, RemoveUser, RetireKey] pauses [SuspendUser, ExpireUser, Freeze];
+        ends [ResetPassword, ResetTotp, Reinvite, RemoveUser, ReplaceCredentials, RetireKey]
+        pauses [SuspendUser, ExpireUser, Freeze];
     InviterCopy "inviter's copy of an invitation"
         ends [
-            ResetPassword, ResetTotp, Reinvite, RemoveUser, RetireKey,
+            ResetPassword, ResetTotp, Reinvite, RemoveUser, ReplaceCredentials, RetireKey,
             SuspendInviter, DemoteInviter, ExpireInviter, RemoveInviter
         ]
         pauses [SuspendUser, ExpireUser, Freeze];
     PasswordResetLink "link that resets a password"
-        ends [ResetPassword, ResetTotp, Reinvite, RemoveUser, RetireKey] pauses [SuspendUser, ExpireUser, Freeze];
+        ends [ResetPassword, ResetTotp, Reinvite, RemoveUser, ReplaceCredentials, RetireKey]
+        pauses [SuspendUser, ExpireUser, Freeze];
     UserAddressLink "link that confirms a user's address"
-        ends [ResetPassword, ResetTotp, Reinvite, RemoveUser, RetireKey] pauses [SuspendUser, ExpireUser, Freeze];
+        ends [ResetPassword, ResetTotp, Reinvite, RemoveUser, ReplaceCredentials, RetireKey]
+        pauses [SuspendUser, ExpireUser, Freeze];
 
     RegistrantPageLink "link to the registrant's page"
         ends [ChangeAddress, RetireKey] pauses [];
@@ -135,9 +142,9 @@ credentials! {
         ends [RetireKey] pauses [];
 
     AuthInfo "authInfo"
-        ends [ReplaceAuthInfo, RetireKey] pauses [Freeze];
+        ends [ReplaceAuthInfo, ReplaceCredentials, RetireKey] pauses [Freeze];
     RegistrantAuthInfo "authInfo from the registrant's page"
-        ends [ReplaceAuthInfo, ChangeAddress, RetireKey] pauses [Freeze];
+        ends [ReplaceAuthInfo, ChangeAddress, ReplaceCredentials, RetireKey] pauses [Freeze];
     RequesterToken "requester's token"
         ends [ReplaceRequesterToken, CloseRequester] pauses [];
     AllocationToken "allocation token"
@@ -157,6 +164,18 @@ impl AccessKind {
             RequestCredential::PanelSession { .. } => AccessKind::PanelSession,
             RequestCredential::UserCertificate { .. } => AccessKind::UserCertificate,
             RequestCredential::UnixUser(_) => AccessKind::UnixUser,
+        }
+    }
+
+    /// The row of what a command of an EPP session or an API token changes. The authInfo of a new object changes nothing.
+    pub fn changed_by(command: &Command) -> Option<AccessKind> {
+        match &*command.unwrapped() {
+            Command::WebhookCreate(_) | Command::WebhookRotate(_) | Command::WebhookDelete(_) => {
+                Some(AccessKind::WebhookSecret)
+            }
+            Command::DomainUpdate(update) if update.authinfo.is_some() => Some(AccessKind::AuthInfo),
+            Command::ContactUpdate(update) if update.authinfo.is_some() => Some(AccessKind::AuthInfo),
+            _ => None,
         }
     }
 

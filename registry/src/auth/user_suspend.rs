@@ -32,7 +32,7 @@ fn author_name(actor: &Actor) -> &str {
     actor.user_name().unwrap_or(OWNER)
 }
 
-/// Ends a user's sessions, and refuses all their credentials and links until [`UserResume`].
+/// Ends a user's sessions, and refuses all their credentials, links and API tokens until [`UserResume`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UserSuspend {
     pub name: String,

@@ -14,7 +14,7 @@ use crate::{
         tables::CONTACT_TRANSFER,
     },
     poll::message::{PollMessage, TransferEndCause},
-    tld,
+    registrar, tld,
     types::{
         authinfo::{AuthInfo, AuthProof},
         time::{DAY_MS, Timestamp},
@@ -45,7 +45,7 @@ impl Rule for ContactTransfer {
         let (id, old) = find(ctx, &self.handle)?.ok_or_else(missing)?;
         let mut new = old.clone();
         if self.op == TransferOp::Request {
-            crate::registrar::ensure_not_frozen(ctx, old.sponsor)?;
+            registrar::ensure_not_frozen(ctx, old.sponsor)?;
             let asked = self.request(ctx, &old)?;
             let status = crate::types::epp_status::Status::ServerTransferProhibited;
             crate::restriction::ensure_not_covered(ctx, id.0, None, &old.handle, status)?;
@@ -68,16 +68,16 @@ impl Rule for ContactTransfer {
 }
 
 impl ContactTransfer {
-    fn request(&self, ctx: &RuleContext<'_>, old: &Contact) -> Result<Transfer, Refusal> {
+    fn request(&self, ctx: &RuleContext<'_>, old: &Contact) -> Result<Transfer, RuleError> {
         let name = || old.handle.clone();
         let gaining = transfer::gaining(ctx.by, old.sponsor, &old.handle)?;
         if old.pending_transfer().is_some() {
-            return Err(Refusal::PendingTransfer { name: name() });
+            return Err(Refusal::PendingTransfer { name: name() }.into());
         }
         if let Some(status) = transfer::prohibition(old.statuses) {
-            return Err(Refusal::StatusProhibits { name: name(), status: status.as_str().into() });
+            return Err(Refusal::StatusProhibits { name: name(), status: status.as_str().into() }.into());
         }
-        old.check_proof(&self.proof, ctx.at)?;
+        old.check_proof(ctx, &self.proof, ctx.at)?;
         Ok(Transfer {
             gaining,
             losing: old.sponsor,
@@ -108,16 +108,26 @@ impl Contact {
         [transfer, waiting].into_iter().flatten().min()
     }
 
-    /// The authInfo that is also valid for domains that use this contact, provided that `sponsor` sponsors both.
-    pub(crate) fn authinfo_for(&self, sponsor: RegistrarId, at: Timestamp) -> Option<AuthInfo> {
-        let is_leaving = self.pending_transfer().is_some_and(|transfer| transfer.action <= at);
-        self.authinfo.filter(|_| self.sponsor == sponsor && !is_leaving)
+    /// Its authInfo, unless that has ended with its sponsor's credentials. It may have expired.
+    pub fn unrevoked_authinfo(&self, db: &impl Read) -> Result<Option<AuthInfo>, StorageError> {
+        registrar::unreplaced_authinfo(db, self.sponsor, self.authinfo)
     }
 
-    fn check_proof(&self, proof: &AuthProof, at: Timestamp) -> Result<(), Refusal> {
+    /// The authInfo that is also valid for domains that use this contact, provided that `sponsor` sponsors both.
+    pub(crate) fn authinfo_for(
+        &self,
+        db: &impl Read,
+        sponsor: RegistrarId,
+        at: Timestamp,
+    ) -> Result<Option<AuthInfo>, StorageError> {
+        let is_leaving = self.pending_transfer().is_some_and(|transfer| transfer.action <= at);
+        if self.sponsor == sponsor && !is_leaving { self.unrevoked_authinfo(db) } else { Ok(None) }
+    }
+
+    fn check_proof(&self, db: &impl Read, proof: &AuthProof, at: Timestamp) -> Result<(), RuleError> {
         let proved = proof.matched()?;
-        let opens = self.authinfo.is_some_and(|stored| stored.accepts(proved, at));
-        if opens { Ok(()) } else { Err(Refusal::AuthInfoWrong) }
+        let opens = self.unrevoked_authinfo(db)?.is_some_and(|stored| stored.accepts(proved, at));
+        if opens { Ok(()) } else { Err(Refusal::AuthInfoWrong.into()) }
     }
 
     /// Changes the sponsor at once. A pending transfer ends.
@@ -251,7 +261,7 @@ pub fn query(db: &View, by: &Actor, handle: &str, proof: &AuthProof) -> Result<T
         } else if *proof == AuthProof::Missing {
             return Err(Refusal::NotParty { name: contact.handle }.into());
         }
-        contact.check_proof(proof, Timestamp(db.header().state_time))?;
+        contact.check_proof(db, proof, Timestamp(db.header().state_time))?;
     }
     Ok(found)
 }

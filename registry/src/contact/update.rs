@@ -17,6 +17,7 @@ use crate::{
     },
     mail::{self, MailNotice, MailNoticeKind, MailRecipient},
     poll::message::{OperatorAction, TransferEndCause},
+    registrar,
     repository::{self, Repository},
     restriction::{StaffMeasure, StatusUpdate},
     tld,
@@ -219,8 +220,8 @@ impl Rule for ContactUpdate {
         // Evidence is applied after the data, because a change of data clears the affected claims.
         verification::attest(ctx, &mut new, &self.proofs)?;
         if let Some(authinfo) = &self.authinfo {
-            new.authinfo =
-                authinfo.accepted(&tld::contact_strengths(ctx)?, tld::authinfo_until(ctx, ctx.at)?)?;
+            let validity = registrar::authinfo_validity(ctx, new.sponsor, tld::authinfo_until(ctx, ctx.at)?)?;
+            new.authinfo = authinfo.accepted(&tld::contact_strengths(ctx)?, validity)?;
         }
         if new.statuses.has(Status::ServerTransferProhibited) {
             new.end_transfer(ctx, TransferStatus::ServerCancelled, TransferEndCause::Lock)?;
@@ -389,7 +390,7 @@ pub(crate) fn resend_links(ctx: &mut RuleContext<'_>, id: ContactId) -> Result<(
     let Some(contact) = ctx.get(&CONTACT, &id)? else { return Ok(()) };
     super::ensure_current(ctx, &contact)?;
     let Some(waiting) = &contact.pending_email else { return Ok(()) };
-    crate::registrar::ensure_confirmable(ctx, Some(contact.sponsor), waiting.index)?;
+    registrar::ensure_confirmable(ctx, Some(contact.sponsor), waiting.index)?;
     let notice = |to, kind| contact_email(to, id, &contact, kind, Some(waiting.until));
 
     // An address that was found false gets no mail, and hashes of two keys can't show that this is another one.

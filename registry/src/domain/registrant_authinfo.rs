@@ -77,7 +77,8 @@ impl Rule for AuthInfoIssue {
         }
 
         let until = tld.policy.authinfo_until(ctx.at);
-        let mut authinfo = self.authinfo.accepted(&[tld.policy.min_strength()], until)?;
+        let validity = registrar::authinfo_validity(ctx, old.sponsor, until)?;
+        let mut authinfo = self.authinfo.accepted(&[tld.policy.min_strength()], validity)?;
         if let Some(authinfo) = &mut authinfo
             && Feature::AuthInfoEndsWithAddress.is_on(ctx)?
         {
@@ -93,14 +94,16 @@ impl Rule for AuthInfoIssue {
 }
 
 impl Domain {
-    /// Its authInfo, unless that was issued to an address that its registrant no longer has. It may have expired.
+    /// Its authInfo, unless that has ended with its sponsor's credentials, or was issued to an address that its registrant
+    /// no longer has. It may have expired.
     ///
     /// A contact can have thousands of domains, so a new address clears none of their codes.
     pub fn unrevoked_authinfo(&self, db: &impl Read) -> Result<Option<AuthInfo>, StorageError> {
-        let Some((id, serial)) = self.authinfo.and_then(|it| it.issued_to) else { return Ok(self.authinfo) };
+        let authinfo = registrar::unreplaced_authinfo(db, self.sponsor, self.authinfo)?;
+        let Some((id, serial)) = authinfo.and_then(|it| it.issued_to) else { return Ok(authinfo) };
         let has_address = self.registrant == Some(id)
             && contact::load_linked(db, id)?.verification.serials.address == serial;
-        Ok(if has_address { self.authinfo } else { None })
+        Ok(if has_address { authinfo } else { None })
     }
 }
 

@@ -289,8 +289,9 @@ features! {
     DeadlinesAwaitMail = 10, "A deadline that a mail announces starts when the mail server takes that mail.";
     MailOutlastsOutages = 10, "A refused mail is tried for 90 days instead of five, and dropped mails are counted.";
     OwnersGetRegistrarMail = 10, "Mail for a registrar without an address in its profile goes to its owner.";
-    UnfreezeDeletesWebhooks = 10, "Lifting a freeze with a new password deletes the registrar's webhook endpoints.";
-    UnfreezeStopsTransfers = 10, "After a freeze is lifted with a new password, a transfer from before it needs an approval.";
+    UnfreezeEndsAllAccess = 10,
+        "Lifting a freeze with a new password ends webhooks, authInfo and users' credentials, and earlier transfers need an approval.";
+    SuspensionPausesTokens = 10, "An API token doesn't work while the user who made it is suspended.";
     ReservationsKeepNotes = 10, "A name that is reserved or blocked without a note keeps the note that it has.";
     OperationsNamesReserved = 10, "With `icann = true`, the names nic, rdds, whois and www are reserved for staff.";
     RegistrarsKeepAnOwner = 10, "The last of a registrar's users who can manage users can't give that up.";

@@ -491,7 +491,8 @@ refusals! {
         "tmch_list_missing", 2306, None, "the registry has not loaded the Trademark Clearinghouse's {list} yet";
     TmchInvalid { error: crate::clearinghouse::TmchError } => "tmch_invalid", 2306, None, "{error}";
     // API tokens
-    ApiTokenInvalid => "api_token_invalid", 2200, None, "the API token is unknown, revoked or expired";
+    ApiTokenInvalid =>
+        "api_token_invalid", 2200, None, "the API token is unknown, revoked or expired, or the user who made it is suspended";
     ApiRefused => "api_refused", 2201, None, "the API is turned off for this registrar; ask the registry's operator";
     ScopeMissing { scope: String } => "scope_missing", 2201, None, "this needs an API token with the scope {scope}";
     ScopeNotGrantable { scope: String, scopes: String } =>

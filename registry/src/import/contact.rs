@@ -8,7 +8,7 @@ use crate::{
         refusal::{Refusal, RuleError},
         rule::RuleContext,
     },
-    tld,
+    registrar, tld,
     types::{authinfo::NewAuthInfo, epp_status::Status},
     verification::RegistrantVerification,
 };
@@ -65,7 +65,9 @@ impl ImportedContact {
         if let Some(error) = self.data.summary.errors.first() {
             return Err(Refusal::ContactInvalid { fault: *error }.into());
         }
-        let authinfo = self.authinfo.stored_unchecked(tld::authinfo_until(ctx, ctx.at)?);
+        let validity =
+            registrar::authinfo_validity(ctx, resolved.sponsor, tld::authinfo_until(ctx, ctx.at)?)?;
+        let authinfo = self.authinfo.stored_unchecked(validity);
 
         // Nothing may be refused from here on: the batch goes on after a refused item, without undoing its writes.
         resolved.reserve_roid(ctx);

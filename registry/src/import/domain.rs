@@ -19,7 +19,7 @@ use crate::{
         rule::RuleContext,
         tables::{CONTACT_HANDLE, DOMAIN},
     },
-    host, idn,
+    host, idn, registrar,
     tld::{
         self, AtExpiry, CONTACTS_MAX, DnssecInterface, HOSTS_MAX, HostModel, NameLocation, Tld, YEARS_MAX,
     },
@@ -141,6 +141,8 @@ impl ImportedDomain {
         }
 
         let class = self.class(ctx, &tld, &name, resolved.sponsor)?;
+        let validity =
+            registrar::authinfo_validity(ctx, resolved.sponsor, tld.policy.authinfo_until(ctx.at))?;
         let mut new = Domain {
             id: DomainId::NONE,
             sponsor: resolved.sponsor,
@@ -165,7 +167,7 @@ impl ImportedDomain {
             safeguards: Default::default(),
             verification: None,
             roid: resolved.roid.clone(),
-            authinfo: self.authinfo.stored_unchecked(tld.policy.authinfo_until(ctx.at)),
+            authinfo: self.authinfo.stored_unchecked(validity),
             row: ctx.row,
         };
 

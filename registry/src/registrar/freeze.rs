@@ -9,15 +9,17 @@ use super::{
     load_own, suspend::validate_note, write,
 };
 use crate::{
-    Feature, RegistrarId,
+    Feature, RegistrarId, Timestamp,
     auth::{self, api_token},
     crypto::seal::Sealed,
     engine::{
         outcome::Reply,
         refusal::{Refusal, RuleError},
         rule::{Rule, RuleContext},
+        tables::REGISTRAR,
     },
     mail::{self, MailNoticeKind},
+    types::authinfo::{AuthInfo, AuthInfoValidity},
 };
 use serde::{Deserialize, Serialize};
 use storage::{Read, StorageError};
@@ -34,7 +36,7 @@ pub struct RegistrarFreeze {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RegistrarUnfreeze {
     pub handle: String,
-    /// A new EPP password, hashed and sealed. With it, the API tokens, the webhooks and the users' sessions end.
+    /// A new EPP password, hashed and sealed. With it, the API tokens, webhooks, authInfo and users' credentials end.
     pub password: Option<Sealed>,
 }
 
@@ -89,6 +91,31 @@ pub(crate) fn ensure_confirmable(
         return Err(Refusal::LinkInvalid.into());
     }
     Ok(())
+}
+
+fn credentials_replaced(db: &impl Read, sponsor: RegistrarId) -> Result<Option<Timestamp>, StorageError> {
+    Ok(db.get_shared(&REGISTRAR, sponsor)?.and_then(|found| found.credentials_replaced))
+}
+
+/// The validity of an authInfo that an object of `sponsor` gets now.
+pub(crate) fn authinfo_validity(
+    db: &impl Read,
+    sponsor: RegistrarId,
+    until: Timestamp,
+) -> Result<AuthInfoValidity, StorageError> {
+    Ok(AuthInfoValidity { until, credentials_replaced: credentials_replaced(db, sponsor)? })
+}
+
+/// An object's authInfo, unless its sponsor's credentials were replaced since it was set.
+///
+/// A registrar can have millions of objects, so a replacement clears none of their codes.
+pub(crate) fn unreplaced_authinfo(
+    db: &impl Read,
+    sponsor: RegistrarId,
+    stored: Option<AuthInfo>,
+) -> Result<Option<AuthInfo>, StorageError> {
+    let Some(authinfo) = stored else { return Ok(None) };
+    Ok(if authinfo.credentials_replaced == credentials_replaced(db, sponsor)? { stored } else { None })
 }
 
 impl Rule for RegistrarFreeze {
@@ -151,15 +178,17 @@ impl Rule for RegistrarUnfreeze {
             // A freeze from before feature level 8 was not counted.
             new.end_epp_sessions(ctx)?;
         }
-        if self.password.is_some() && Feature::UnfreezeStopsTransfers.is_on(ctx)? {
+        let ends_all_access = self.password.is_some() && Feature::UnfreezeEndsAllAccess.is_on(ctx)?;
+        if ends_all_access {
             new.credentials_replaced = Some(ctx.at);
         }
         write(ctx, id, Some(&old), &mut new)?;
         if self.password.is_some() {
             api_token::revoke_all(ctx, id)?;
-            if Feature::UnfreezeDeletesWebhooks.is_on(ctx)? {
+            if ends_all_access {
                 // A thief may have added an endpoint, or know the secret of one.
                 super::delete::delete_webhooks(ctx, id)?;
+                auth::sign_in::end_credentials_of_registrar(ctx, id)?;
             }
             auth::end_sessions_of_registrar(ctx, id)?;
             announce_change(ctx, id, CredentialKind::Password, "")?;

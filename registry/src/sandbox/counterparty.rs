@@ -143,7 +143,7 @@ impl Rule for SandboxRequest {
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         let counterparty = parties(ctx)?.counterparty;
         let (_, domain) = domain::load_sponsored(ctx, &self.name)?;
-        let authinfo = domain.authinfo.filter(|authinfo| authinfo.is_valid_at(ctx.at));
+        let authinfo = domain.unrevoked_authinfo(ctx)?.filter(|authinfo| authinfo.is_valid_at(ctx.at));
         let proof = AuthProof::Matches(authinfo.ok_or(SandboxError::AuthInfoUnset)?);
 
         let request =

@@ -66,6 +66,12 @@ fn use_epp(registry: &TestCluster) {
     );
     session.expect(&info, 1000);
     registry.session(1, "beta").expect(&info, 2201);
+    let new_code = format!(
+        "<update><contact:update xmlns:contact=\"urn:ietf:params:xml:ns:contact-1.0\">\
+         <contact:id>{HANDLE}</contact:id><contact:chg><contact:authInfo>\
+         <contact:pw>Kq7tR2.xW5+zD8_mB3-vH6yJ9cF4</contact:pw></contact:authInfo></contact:chg></contact:update></update>"
+    );
+    session.expect(&new_code, 1000);
 
     let new_password = "<login><clID>gamma</clID><pw>gamma-secret</pw><newPW>Kq7tR2xW5zD8</newPW>\
          <options><version>1.0</version><lang>en</lang></options>\
@@ -185,6 +191,7 @@ fn each_interface_says_who_did_what_from_where() {
         "epp, sign_in, success, alpha, 127.0.0.9, login",
         "epp, data_access, success, alpha, 127.0.0.9, contact:info, demo-holder",
         "epp, permission_denied, failure, beta, 127.0.0.1, contact:info, not_sponsor, demo-holder",
+        "epp, action, success, alpha, 127.0.0.9, contact_update, demo-holder",
         "epp, action, success, gamma, 127.0.0.1, registrar_password, gamma",
         "registrar_api, action, success, gamma, 127.0.0.1, webhook_create, 127.0.0.1",
         "registrar_api, sign_in, success, alpha, 127.0.0.1, connect",

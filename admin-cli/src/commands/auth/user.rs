@@ -70,8 +70,8 @@ pub enum UserCommand {
     Update(UpdateUser),
     /// Shut a user out at once, without approval.
     ///
-    /// Their sessions end, and their credentials are refused until `user resume`. They still count as a colleague, so
-    /// your critical changes go on waiting for approval.
+    /// Their sessions end, and their credentials and API tokens are refused until `user resume`. They still count as a
+    /// colleague, so your critical changes go on waiting for approval.
     #[command(after_long_help = "Example:\n  namingo-admin user suspend max --reason \"laptop stolen\"")]
     Suspend(SuspendUser),
     /// Lift a user's suspension.

@@ -10,6 +10,7 @@ use crate::{
 };
 use admin::Client;
 use clap::{ArgGroup, Args};
+use config::command_hint;
 use operations::{
     ExpiringDomain, FreezeRegistrar, Secret, ShowRegistrar, SuspendRegistrar, UnfreezeRegistrar,
 };
@@ -19,10 +20,10 @@ use operations::{
 pub struct UnfreezeArgs {
     #[command(flatten)]
     request: UnfreezeRegistrar,
-    /// Generate a new EPP password, revoke all API tokens, delete all webhooks, and sign out the registrar's users
+    /// Generate a new EPP password, and end all API tokens, webhooks, authInfo and users' credentials
     #[arg(long, group = "credentials")]
     replace_credentials: bool,
-    /// Leave the password, the API tokens and the webhooks as they are
+    /// Leave all credentials as they are
     #[arg(long, group = "credentials")]
     keep_credentials: bool,
 }
@@ -85,6 +86,12 @@ impl UnfreezeArgs {
             ..GeneratedSecrets::default()
         };
         let what = format!("registrar {} can act again", request.handle);
-        Submission::from_result(client.call(&request).await)?.render(&what, secrets)
+        let mut output = Submission::from_result(client.call(&request).await)?.render(&what, secrets)?;
+        if request.password.is_some() {
+            output.text += &command_hint::complete(
+                "Its users need new invitations. Begin with the owner: namingo-admin user invite NAME --email ADDRESS\n",
+            );
+        }
+        Ok(output)
     }
 }

@@ -5,6 +5,7 @@ use std::{fmt, future::ready};
 use registry::{
     Actor, Backend, Command, CommandKind, Freshness, HangUp, Outcome, Reply, SvTrid, Unavailable,
     WriteClient,
+    auth::credential_table::AccessKind,
     billing::PurchaseTerms,
     reports::Counter,
     repository::Repository,
@@ -167,11 +168,16 @@ impl<B: Backend> Session<B> {
             // Boxed, so that the futures of all other writes stay small.
             Box::pin(self.attach_launch(&mut command, *form)).await?;
         }
+        let command_kind = command.kind();
+        let changes_credential = AccessKind::changed_by(&command).is_some();
         command = command.with_terms(terms);
         self.attach_identity_check(&mut command).await?;
 
         let outcome = self.execute(command, client.actor(), svtrid, client.write_client(hang_up)).await;
         let (reply, fees) = from_outcome(outcome, &subject)?.split_fees();
+        if changes_credential {
+            self.record_credential_change(command_kind, subject.name(), svtrid);
+        }
 
         // The gaining registrar's copies of the contacts are made after the transfer, by another command.
         if let Reply::DomainTransferred(transfer) = &reply

@@ -36,7 +36,8 @@ fn execute(
 ) -> Result<ResponseBody, CommandError> {
     let (id, found, mut visibility) = info::find(ctx.view, &ctx.actor(), handle)?;
     if let Some((secret, _)) = supplied.map(AuthInfoElement::credentials).transpose()?.flatten() {
-        ctx.ensure_matches(found.authinfo.as_ref(), secret)?;
+        let stored = found.unrevoked_authinfo(ctx.view).map_err(RuleError::from)?;
+        ctx.ensure_matches(stored.as_ref(), secret)?;
         visibility = Visibility::Full;
     }
     let found = info::info(ctx.view, id, found, visibility)?;

@@ -1,7 +1,7 @@
 //! `contact:transfer` (RFC 5733 sections 3.1.3 and 3.2.4).
 
 use registry::{
-    Reply,
+    Reply, RuleError,
     contact::{ContactTransfer, info, transfer},
     types::{
         authinfo::AuthProof,
@@ -64,7 +64,7 @@ fn proof(
     let supplied = authinfo.map(AuthInfoElement::credentials).transpose()?.flatten();
     let Some((secret, _)) = supplied else { return Ok(AuthProof::Missing) };
     let (_, contact, _) = info::find(ctx.view, &ctx.actor(), handle)?;
-    ctx.proof(contact.authinfo, secret)
+    ctx.proof(contact.unrevoked_authinfo(ctx.view).map_err(RuleError::from)?, secret)
 }
 
 /// Returns code 1001 while the other registrar has not decided yet.

@@ -1,4 +1,4 @@
-//! What a session writes to the security log: logins, new passwords, refused permissions and views of contacts.
+//! What a session writes to the security log: logins, new credentials, refused permissions and views of contacts.
 
 use crate::{
     error::EppError,
@@ -45,6 +45,12 @@ impl<B: Backend> Session<B> {
             Some(error) => event = event.failed(error.refusal.unwrap_or("failed")),
             None => {}
         }
+        SecurityEvent { svtrid: Some(svtrid.to_string()), ..event }.record();
+    }
+
+    /// Records a command that has changed a credential.
+    pub(crate) fn record_credential_change(&self, command: CommandKind, object: &str, svtrid: SvTrid) {
+        let event = self.security_client().event(EventKind::Action, command.name()).about([object]);
         SecurityEvent { svtrid: Some(svtrid.to_string()), ..event }.record();
     }
 

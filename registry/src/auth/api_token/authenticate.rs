@@ -2,7 +2,7 @@
 
 use super::{ApiToken, ensure_not_refused, hash};
 use crate::{
-    Actor, Refusal, RegistrarId, RuleError, Timestamp,
+    Actor, Feature, Refusal, RegistrarId, RuleError, Timestamp,
     auth::Permission,
     engine::tables::{API_TOKEN, API_TOKEN_HASH, REGISTRAR},
 };
@@ -91,6 +91,12 @@ fn load_usable(
 ) -> Result<Arc<ApiToken>, RuleError> {
     let token = db.get_shared(&API_TOKEN, (registrar, id))?.filter(|token| at < token.expires);
     let token = token.ok_or(Refusal::ApiTokenInvalid)?;
+    // A removal has revoked the tokens, or has kept them on purpose.
+    let is_paused =
+        token.load_creator(db)?.is_some_and(|user| user.suspended.is_some() && user.removed.is_none());
+    if is_paused && Feature::SuspensionPausesTokens.is_on(db)? {
+        return Err(Refusal::ApiTokenInvalid.into());
+    }
     ensure_not_refused(db, registrar)?;
     Ok(token)
 }

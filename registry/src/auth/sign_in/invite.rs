@@ -2,7 +2,8 @@
 
 use super::{SignIn, UserLinkKind, load, store};
 use crate::{
-    auth::{User, UserAdd, invalid, load_managed, panel_session, write},
+    RegistrarId,
+    auth::{User, UserAdd, invalid, load_managed, panel_session, users_of_tenant, write},
     contact::ValueHash,
     crypto::seal::Sealed,
     engine::{
@@ -14,6 +15,7 @@ use crate::{
     registrar::RegistrarCreate,
 };
 use serde::{Deserialize, Serialize};
+use storage::StorageError;
 
 /// Makes an invitation link. An existing user loses password, second factors, sessions and earlier links at once.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -68,9 +70,28 @@ impl UserInvite {
         if ctx.by.user_name() == Some(&self.name) {
             return Err(invalid("name", "you can't invite yourself; ask a colleague").into());
         }
-        write(ctx, Some(&old), &mut User { password: None, totp_secret: None, ..old.clone() })?;
-        Ok(panel_session::end_all(ctx, &self.name)?)
+        Ok(end_secrets_and_sessions(ctx, &old)?)
     }
+}
+
+fn end_secrets_and_sessions(ctx: &mut RuleContext<'_>, user: &User) -> Result<(), StorageError> {
+    write(ctx, Some(user), &mut User { password: None, totp_secret: None, ..user.clone() })?;
+    panel_session::end_all(ctx, &user.name)
+}
+
+/// Leaves a registrar's users no way in but a new invitation. Nobody can tell which of them a thief has added or changed.
+///
+/// Their addresses end too, because the invitation would go to one that the thief has entered.
+pub(crate) fn end_credentials_of_registrar(
+    ctx: &mut RuleContext<'_>,
+    registrar: RegistrarId,
+) -> Result<(), StorageError> {
+    for user in users_of_tenant(ctx, Some(registrar))? {
+        end_secrets_and_sessions(ctx, &user)?;
+        let old = load(ctx, &user.name)?;
+        store(ctx, &user.name, &SignIn { inbox_mail: old.inbox_mail, ..SignIn::default() })?;
+    }
+    Ok(())
 }
 
 /// Creates a registrar and invites its first user, so that one approval covers both.

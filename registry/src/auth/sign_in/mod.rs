@@ -13,6 +13,7 @@ mod wrong_codes;
 
 pub use change_email::UserEmailSet;
 pub use inbox_mail::{InboxMail, InboxMailSend, InboxMailSet};
+pub(crate) use invite::end_credentials_of_registrar;
 pub use invite::{RegistrarAccredit, UserInvite};
 pub(crate) use link::resend_link;
 pub use link::{LinkChannel, OpenedUserLink, UserLink, UserLinkKind, open_link};

@@ -2,7 +2,7 @@
 
 use super::{LostChange, LostKind};
 use crate::{
-    Actor, Command, ContactId, Outcome, Refusal,
+    Actor, Command, ContactId, Feature, Outcome, Refusal,
     auth::api_token,
     disclosure::RequesterToken,
     engine::{
@@ -48,7 +48,13 @@ pub fn of_command(restored: &View, lost: &View, command: &Command) -> Result<Vec
         }
         Command::SubjectErase(erase) => of_erasure(restored, lost, erase),
         Command::RegistrarUnfreeze(unfreeze) if unfreeze.password.is_some() => {
-            of_api_tokens(restored, lost, &unfreeze.handle)
+            let mut found = of_api_tokens(restored, lost, &unfreeze.handle)?;
+            if Feature::UnfreezeEndsAllAccess.is_on(lost)? {
+                // Only another freeze and replacement repeats this.
+                let object = format!("authInfo and webhooks of registrar {}", unfreeze.handle);
+                found.push(LostChange::new(LostKind::Password, object));
+            }
+            Ok(found)
         }
         other => match of_secret(other) {
             Some(change) => Ok(vec![change]),

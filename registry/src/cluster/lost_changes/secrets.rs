@@ -76,8 +76,9 @@ pub(super) fn of_user(restored: &View, lost: &View, user: &User) -> Result<Vec<L
     let mut found = Vec::new();
 
     // Whoever reads that mailbox can reset the password. This comes first, so that the others send no mail there.
-    let sets_address =
-        |kind: &CommandKind| matches!(kind, CommandKind::UserEmailSet | CommandKind::UserLinkUse);
+    let sets_address = |kind: &CommandKind| {
+        matches!(kind, CommandKind::UserEmailSet | CommandKind::UserLinkUse | CommandKind::RegistrarUnfreeze)
+    };
     if history.commands.iter().any(sets_address) && has_lost_address(&old, &new) {
         let remove = UserEmailSet { name: name.clone(), email: None, mailbox: None };
         let object = format!("email address of user {name}");
@@ -85,7 +86,9 @@ pub(super) fn of_user(restored: &View, lost: &View, user: &User) -> Result<Vec<L
     }
 
     // A new invitation ends the earlier one, also that of a user who has no password yet.
-    if history.secrets.contains("password") || history.commands.contains(&CommandKind::UserInvite) {
+    let ends_invitation =
+        |kind: &CommandKind| matches!(kind, CommandKind::UserInvite | CommandKind::RegistrarUnfreeze);
+    if history.secrets.contains("password") || history.commands.iter().any(ends_invitation) {
         found.push(replaced(format!("password of user {name}"), Remedy::UserPassword(name.clone())));
     }
 

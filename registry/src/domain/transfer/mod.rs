@@ -193,7 +193,7 @@ impl Domain {
             // the losing registrar keeps its contacts after a transfer, and their authInfo must not be valid for the
             // domain
             let contact = contact::load_linked(db, *id)?;
-            if opens(contact.authinfo_for(self.sponsor, at)) {
+            if opens(contact.authinfo_for(db, self.sponsor, at)?) {
                 return Ok(());
             }
         }

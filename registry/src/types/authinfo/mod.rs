@@ -29,6 +29,16 @@ pub struct AuthInfo {
     /// If it is from the registrant's page: the registrant, and the serial of the e-mail address that got the link.
     #[serde(with = "storage::Since::<7>")]
     pub(crate) issued_to: Option<(ContactId, u32)>,
+    /// When its sponsor's credentials had last been replaced. It ends with the next replacement.
+    #[serde(with = "storage::Since::<10>")]
+    pub(crate) credentials_replaced: Option<Timestamp>,
+}
+
+/// What ends a new authInfo: the fields of [`AuthInfo`] that its rule chooses.
+#[derive(Clone, Copy)]
+pub(crate) struct AuthInfoValidity {
+    pub until: Timestamp,
+    pub credentials_replaced: Option<Timestamp>,
 }
 
 impl AuthInfo {
@@ -88,11 +98,11 @@ impl NewAuthInfo {
     pub(crate) fn accepted(
         &self,
         required: &[MinStrength],
-        until: Timestamp,
+        validity: AuthInfoValidity,
     ) -> Result<Option<AuthInfo>, Refusal> {
         match self.strength.unmet(required) {
             Some(needed) => Err(Refusal::AuthInfoWeak { needed }),
-            None => Ok(self.stored_unchecked(until)),
+            None => Ok(self.stored_unchecked(validity)),
         }
     }
 
@@ -104,9 +114,9 @@ impl NewAuthInfo {
     pub(crate) fn accepted_or_dropped(
         &self,
         required: &[MinStrength],
-        until: Timestamp,
+        validity: AuthInfoValidity,
     ) -> Result<(Option<AuthInfo>, Option<MinStrength>), Refusal> {
-        match self.accepted(required, until) {
+        match self.accepted(required, validity) {
             Err(Refusal::AuthInfoWeak { needed }) if needed != MinStrength::LEGACY => {
                 Ok((None, Some(needed)))
             }
@@ -115,8 +125,9 @@ impl NewAuthInfo {
     }
 
     /// What an object from another registry stores: its registrar knows the value, even if the policy wants more.
-    pub(crate) fn stored_unchecked(&self, until: Timestamp) -> Option<AuthInfo> {
-        self.stored.map(|stored| AuthInfo { until, ..stored })
+    pub(crate) fn stored_unchecked(&self, validity: AuthInfoValidity) -> Option<AuthInfo> {
+        let AuthInfoValidity { until, credentials_replaced } = validity;
+        self.stored.map(|stored| AuthInfo { until, credentials_replaced, ..stored })
     }
 
     pub(crate) fn epoch(&self) -> Option<u32> {
@@ -175,7 +186,14 @@ impl NewAuthInfo {
         mac.copy_from_slice(tag.as_ref());
         Ok(NewAuthInfo {
             strength,
-            stored: Some(AuthInfo { epoch, salt, mac, until: Timestamp::LAST, issued_to: None }),
+            stored: Some(AuthInfo {
+                epoch,
+                salt,
+                mac,
+                until: Timestamp::LAST,
+                issued_to: None,
+                credentials_replaced: None,
+            }),
         })
     }
 }

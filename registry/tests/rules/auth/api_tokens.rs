@@ -1,7 +1,7 @@
 //! Tests the tokens of the registrars' HTTP API.
 
 use crate::{
-    auth::users::{add, begin, registrar_user, remove_user, update},
+    auth::users::{add, begin, registrar_user, remove_user, resume_user, suspend_user, update},
     fixture::*,
     refusals::Case,
 };
@@ -141,6 +141,22 @@ fn what_ends_access_stops_requests_and_commands_on_their_way() {
         }
         assert_eq!(refusal_of(caller(&fixture, "shop")), expected);
         assert_eq!(fixture.refused(&shop, create(domain("b.example"))), expected);
+    }
+}
+
+#[test]
+fn a_token_pauses_while_its_creator_is_suspended() {
+    for end in [resume_user("eve"), remove_user("eve")] {
+        let fixture = with_eve();
+        fixture.done(&registrar_user("eve"), in_session(token("shop", &[])));
+        let shop = caller(&fixture, "shop").unwrap().actor();
+
+        fixture.operate(suspend_user("eve"));
+        assert_eq!(refusal_of(caller(&fixture, "shop")), Refusal::ApiTokenInvalid);
+        assert_eq!(fixture.refused(&shop, create(domain("a.example"))), Refusal::ApiTokenInvalid);
+
+        fixture.operate(end);
+        fixture.done(&shop, create(domain("a.example")));
     }
 }
 

@@ -3,6 +3,7 @@
 use crate::{
     auth::{
         api_tokens::{ALPHA_ID, new_actor},
+        sign_in::{email, invite},
         users::{add, begin, grant, registrar_user, request, staff},
     },
     cases::{people, request_lock, respond},
@@ -15,8 +16,11 @@ use crate::{
 };
 use registry::{
     Actor, Command, Outcome, Refusal, Reply,
-    auth::{self, Role, api_token},
-    contact::{self, ContactCreate, ContactTransfer},
+    auth::{
+        self, Role, api_token,
+        sign_in::{self, SignIn},
+    },
+    contact::{self, ContactCreate, ContactTransfer, ContactUpdate},
     domain::{self, DomainCreate, DomainStage, TransferOp, TransferStatus},
     engine::event::Event,
     mail::MailNoticeKind,
@@ -54,6 +58,12 @@ fn with_authinfo() -> Fixture {
     fixture.done(&ALPHA, create(DomainCreate { authinfo: strong(), ..domain("a.example") }));
     fixture.done(&ALPHA, create_contact(ContactCreate { authinfo: strong(), ..contact("sh-1") }));
     fixture
+}
+
+fn renew_contact_authinfo() -> Command {
+    let update =
+        ContactUpdate { handle: "sh-1".into(), authinfo: Some(strong()), ..ContactUpdate::default() };
+    Command::ContactUpdate(Box::new(update))
 }
 
 pub fn refusals() -> Vec<Case> {
@@ -108,6 +118,44 @@ fn replaced_credentials_leave_a_thief_no_webhook() {
 }
 
 #[test]
+fn each_replacement_ends_the_authinfo_from_before_it() {
+    let fixture = with_authinfo();
+    for _ in 0..2 {
+        fixture.advance(DAY);
+        fixture.operate(freeze("alpha"));
+        fixture.operate(unfreeze("alpha", true));
+        for command in requests() {
+            assert_eq!(fixture.refused(&BETA, command), Refusal::AuthInfoWrong);
+        }
+        fixture.done(&ALPHA, edit_domain("a.example", |it| it.authinfo = Some(strong())));
+        fixture.done(&ALPHA, renew_contact_authinfo());
+    }
+
+    for command in requests() {
+        fixture.done(&BETA, command);
+    }
+}
+
+#[test]
+fn replaced_credentials_leave_users_no_way_in_but_a_new_invitation() {
+    let invite_olga = || invite("olga", None, email("olga", "olga@alpha.example"));
+    for (level, replaces, is_ended) in [(9, true, false), (10, false, false), (10, true, true)] {
+        let fixture = Fixture::at_level(level);
+        fixture.operate(add("olga", Role::Owner));
+        fixture.operate(add("eve", Role::Owner));
+        fixture.operate(invite_olga());
+        fixture.operate(freeze("alpha"));
+        fixture.operate(unfreeze("alpha", replaces));
+
+        let view = fixture.view();
+        assert_eq!(auth::user_by_name(&view, "eve").unwrap().unwrap().password.is_none(), is_ended);
+        assert_eq!(sign_in::load(&view, "olga").unwrap() == SignIn::default(), is_ended);
+        fixture.operate(invite_olga());
+        assert!(sign_in::is_invited(&fixture.view(), "olga").unwrap());
+    }
+}
+
+#[test]
 fn only_a_freeze_cancels_pending_transfers_at_their_deadline() {
     for (stop, expected) in [
         (freeze("alpha"), TransferStatus::ServerCancelled),
@@ -144,6 +192,7 @@ fn replaced_credentials_cancel_earlier_transfers_at_their_deadline() {
         fixture.operate(freeze("alpha"));
         fixture.advance(DAY);
         fixture.operate(unfreeze("alpha", replaces));
+        fixture.done(&ALPHA, renew_contact_authinfo());
         fixture.done(&BETA, after);
         fixture.advance(6 * DAY);
         fixture.tick(100);

@@ -12,10 +12,11 @@ use registry::auth::credential_table::{AccessKind, Revocation};
 use setup::Scenario;
 
 /// At least one for each place where access is checked, and a routine change that must end little.
-const MAIN_REVOCATIONS: [Revocation; 10] = [
+const MAIN_REVOCATIONS: [Revocation; 11] = [
     Revocation::SetEppPassword,
     Revocation::WithdrawNetwork,
     Revocation::Freeze,
+    Revocation::ReplaceCredentials,
     Revocation::ResetPassword,
     Revocation::RevokeUserCertificate,
     Revocation::SuspendUser,
