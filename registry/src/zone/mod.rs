@@ -185,6 +185,11 @@ impl PublishedZone {
         self.guard.withheld.iter().filter(|_| self.is_withholding()).map(|(source, count)| (*source, *count))
     }
 
+    /// The journal row that last withheld a removal of this source.
+    pub(crate) fn last_withheld(&self, source: RemovalSource) -> Option<JournalKey> {
+        self.guard.last_withheld.get(&source).copied()
+    }
+
     /// Whether a check has stopped the zone, or some of its removals.
     pub fn is_held(&self) -> bool {
         self.held.is_some() || self.is_withholding()

@@ -41,6 +41,9 @@ pub struct RemovalGuard {
     /// For each source, the journal row that last released its withheld removals.
     #[serde(with = "storage::Since::<6>")]
     pub(super) released: BTreeMap<RemovalSource, JournalKey>,
+    /// For each source, the journal row that last withheld a removal.
+    #[serde(with = "storage::Since::<10>")]
+    pub(super) last_withheld: BTreeMap<RemovalSource, JournalKey>,
 }
 
 impl RemovalGuard {
@@ -264,6 +267,9 @@ impl GuardDecision {
                 continue;
             }
             *decision.guard.withheld.entry(source).or_default() += count;
+            if Feature::DecisionsKeepTheirTarget.is_on(ctx)? {
+                decision.guard.last_withheld.insert(source, ctx.row);
+            }
             for (name, removal) in removals {
                 let mut row =
                     WithheldRemoval { source, domain: removal.domain, checked: ctx.row, since: (0, 0) };

@@ -323,6 +323,18 @@ fn an_approval_ends_if_another_domain_begins_to_use_its_host_or_contact() {
 }
 
 #[test]
+fn an_approval_ends_if_one_of_many_domains_on_its_host_gives_way_to_another() {
+    let fixture = with_host();
+    for number in 0..=100 {
+        fixture.done(&BETA, create_delegated(&format!("n{number:03}.example"), &[HOST]));
+    }
+    assert_asked_again(&fixture, add_address(), |fixture| {
+        fixture.done(&BETA, delete("n100.example"));
+        fixture.done(&BETA, create_delegated("victim.example", &[HOST]));
+    });
+}
+
+#[test]
 fn an_approval_ends_if_a_domain_that_uses_its_host_gets_another_registrar() {
     let fixture = with_host().with_domain("a.example");
     fixture.done(&ALPHA, use_host("a.example"));

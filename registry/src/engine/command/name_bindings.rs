@@ -2,7 +2,7 @@
 //!
 //! A command has clIDs, handles and names, and each can be deleted and given to somebody else while the command waits.
 //! The versions of the objects that it would change don't show that for the others, such as a new sponsor or registrant.
-//! Nor do they show that a host has followed its domain to another registrar, or that further domains use an object.
+//! Nor do they show that a host has followed its domain to another registrar, or that other domains use an object.
 
 use crate::{
     Command, CommandFamily, ContactId, DomainName, HostId, ObjectId, ObjectKind, RegistrarId,
@@ -14,12 +14,10 @@ use crate::{
     host, indexes, registrar,
     tld::{self, Policy},
 };
+use ring::digest::{Context, SHA256};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use storage::{Index, Read, StorageError};
-
-/// From this many domains on, only a further registrar counts. Otherwise no review of a busy name server would last.
-const DOMAINS_MAX: usize = 100;
 
 /// A name, and the object that it meant.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -38,8 +36,8 @@ pub struct NameBinding {
 /// The domains that use a host or a contact, and their sponsors.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 struct Usage {
-    /// At most [`DOMAINS_MAX`].
-    domains: BTreeSet<DomainName>,
+    /// A hash of all their names. It takes one pass over an index, and reads no domain.
+    domains: [u8; 32],
     sponsors: BTreeSet<RegistrarId>,
 }
 
@@ -58,9 +56,14 @@ impl Usage {
         id: I,
     ) -> Result<Usage, StorageError> {
         let mut usage = Usage::default();
-        for link in db.keys(index, id.name_keys()).take(DOMAINS_MAX) {
-            usage.domains.insert(link?.1);
+        let mut hash = Context::new(&SHA256);
+        for link in db.keys(index, id.name_keys()) {
+            let (_, name) = link?;
+            hash.update(name.as_str().as_bytes());
+            hash.update(b" ");
         }
+        usage.domains.copy_from_slice(hash.finish().as_ref());
+
         if indexes::has_objects(db)? {
             for group in indexes::link_groups(db, index, id)? {
                 usage.sponsors.insert(group?.0.sponsor);
@@ -69,10 +72,8 @@ impl Usage {
         Ok(usage)
     }
 
-    fn exceeds(&self, reviewed: &Usage) -> bool {
-        let has_new_domain =
-            reviewed.domains.len() < DOMAINS_MAX && !self.domains.is_subset(&reviewed.domains);
-        has_new_domain || !self.sponsors.is_subset(&reviewed.sponsors)
+    fn differs_from(&self, reviewed: &Usage) -> bool {
+        self.domains != reviewed.domains || !self.sponsors.is_subset(&reviewed.sponsors)
     }
 }
 
@@ -110,7 +111,7 @@ impl NameBinding {
                 return Ok(true);
             }
             if let Some(reviewed) = &binding.usage
-                && Usage::of(db, binding)?.is_some_and(|usage| usage.exceeds(reviewed))
+                && Usage::of(db, binding)?.is_some_and(|usage| usage.differs_from(reviewed))
             {
                 return Ok(true);
             }

@@ -19,11 +19,7 @@ use crate::{
 };
 use ring::digest::{SHA256, digest};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
 use storage::{Read, StorageError, codec};
-
-/// How many withheld names a version covers. Beyond that only their number counts, because a rule must not read millions.
-const WITHHELD_HASHED_MAX: usize = 50_000;
 
 /// A hash that stays equal until the record is created, changed or deleted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -102,10 +98,11 @@ fn of_withheld_removals(db: &impl Read, decide: &ZoneDecide) -> Result<Option<Re
     let Ok(name) = DomainName::parse(&decide.zone) else { return Ok(None) };
     let Some(zone) = zone::by_name(db, &name)? else { return Ok(None) };
 
-    let counts: BTreeMap<_, _> = decide.decision.released(&zone).collect();
-    let mut names = zone::withheld_after(db, &zone, None, WITHHELD_HASHED_MAX)?;
-    names.retain(|(_, source)| counts.contains_key(source));
-    Ok(Some(hash(&(counts, names))))
+    // A name can't be added without a new row, nor leave without a lower count.
+    let released = decide.decision.released(&zone);
+    let versions: Vec<_> =
+        released.map(|(source, count)| (source, count, zone.last_withheld(source))).collect();
+    Ok(Some(hash(&versions)))
 }
 
 /// Versions are stored, so a later field must add no bytes while it has its default.
