@@ -1,11 +1,17 @@
 //! What staff and registrars do in an open case.
 
-use super::{CASE_AUDIENCE, MeasureOptions, ReportedDomains, audience, choices, defang, host_of, parse_word};
+use super::{
+    CASE_AUDIENCE, MeasureOptions, ReportedDomains, audience, choices, defang, host_of, measure_audience,
+    parse_word,
+};
 use crate::{ApiError, Context, DateTime, Mutation, Prepared};
 use clap::Args;
 use registry::{
     Command,
-    cases::{CaseAction, CaseOutcome, DomainCaseAct, DomainCasesClose, DomainCasesMerge, MeasureKind},
+    cases::{
+        self, CaseAction, CaseAudience, CaseOutcome, DomainCaseAct, DomainCasesClose, DomainCasesMerge,
+        MeasureKind,
+    },
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -18,15 +24,10 @@ fn act(
     action: CaseAction,
     text: Option<String>,
     urls: Vec<String>,
-    notify: &[String],
+    notify: CaseAudience,
 ) -> Result<Prepared, ApiError> {
     let note = context.services().seal_evidence(&text.unwrap_or_default(), urls)?;
-    Ok(Prepared::new(Command::DomainCaseAct(Box::new(DomainCaseAct {
-        number,
-        action,
-        note,
-        notify: audience(notify)?,
-    }))))
+    Ok(Prepared::new(Command::DomainCaseAct(Box::new(DomainCaseAct { number, action, note, notify }))))
 }
 
 /// The names as the case has them. They may be defanged, or in any script.
@@ -51,7 +52,7 @@ pub struct TakeMeasure {
     /// A message, which the registrars of these domains see
     #[arg(long, value_name = "TEXT")]
     pub text: Option<String>,
-    /// Also tell these by email: reporter, registrant
+    /// Also tell these by email: reporter, registrant. A redirect always tells the registrant, except in a court order
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[arg(long, value_name = "WHO", value_delimiter = ',', value_parser = CASE_AUDIENCE)]
     pub notify: Vec<String>,
@@ -62,9 +63,13 @@ pub struct TakeMeasure {
 
 impl Mutation for TakeMeasure {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
-        let action = CaseAction::Measure(self.options.order(&self.measure, stored_names(&self.names)?)?);
-        let mut prepared = act(context, self.number, action, self.text, Vec::new(), &self.notify)?;
+        let order = self.options.order(&self.measure, stored_names(&self.names)?)?;
         let view = context.view().await?;
+        let case = cases::by_number(&view, self.number)?.ok_or_else(|| cases::not_found(self.number))?;
+        let notify = measure_audience(&self.notify, case.category, &order)?;
+
+        let mut prepared =
+            act(context, self.number, CaseAction::Measure(order), self.text, Vec::new(), notify)?;
         self.options.check_ds_owners(&view, &prepared.command)?;
         self.options.check_shrink(&view, &mut prepared.command, context.services().backend.now())?;
         Ok(prepared)
@@ -101,7 +106,7 @@ impl Mutation for LiftMeasure {
             CaseAction::Lift { kind, names: stored_names(&self.names)? },
             self.text,
             Vec::new(),
-            &self.notify,
+            audience(&self.notify)?,
         )
     }
 }
@@ -124,7 +129,14 @@ impl Mutation for AddCaseDomains {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
         let found =
             ReportedDomains::resolve(&context.view().await?, &self.names)?.ensure_known(self.skip_unknown)?;
-        act(context, self.number, CaseAction::AddDomains { names: found.names }, None, found.urls, &[])
+        act(
+            context,
+            self.number,
+            CaseAction::AddDomains { names: found.names },
+            None,
+            found.urls,
+            CaseAudience::default(),
+        )
     }
 }
 
@@ -144,7 +156,7 @@ pub struct AddCaseNote {
 
 impl Mutation for AddCaseNote {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
-        act(context, self.number, CaseAction::Note, self.text, self.urls, &[])
+        act(context, self.number, CaseAction::Note, self.text, self.urls, CaseAudience::default())
     }
 }
 
@@ -165,7 +177,14 @@ pub struct SetCaseDeadline {
 
 impl Mutation for SetCaseDeadline {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
-        act(context, self.number, CaseAction::Deadline { due: self.due.0 }, self.text, Vec::new(), &[])
+        act(
+            context,
+            self.number,
+            CaseAction::Deadline { due: self.due.0 },
+            self.text,
+            Vec::new(),
+            CaseAudience::default(),
+        )
     }
 }
 
@@ -190,7 +209,14 @@ pub struct CloseDomainCase {
 impl Mutation for CloseDomainCase {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
         let outcome = parse_word("outcome", &self.outcome, &CaseOutcome::ALL)?;
-        act(context, self.number, CaseAction::Close { outcome }, self.text, Vec::new(), &self.notify)
+        act(
+            context,
+            self.number,
+            CaseAction::Close { outcome },
+            self.text,
+            Vec::new(),
+            audience(&self.notify)?,
+        )
     }
 }
 
@@ -249,6 +275,6 @@ pub struct AnswerCase {
 
 impl Mutation for AnswerCase {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
-        act(context, self.number, CaseAction::Answer, Some(self.text), Vec::new(), &[])
+        act(context, self.number, CaseAction::Answer, Some(self.text), Vec::new(), CaseAudience::default())
     }
 }

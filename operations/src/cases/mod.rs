@@ -26,7 +26,7 @@ use crate::{ApiError, Services, auth::password_hasher::random};
 use clap::builder::PossibleValuesParser;
 use registry::{
     EmailAddress,
-    cases::{CaseAudience, Evidence},
+    cases::{CaseAudience, Category, Evidence, MeasureKind, MeasureOrder},
     crypto::document::{Document, Person},
     types::unsafe_chars::is_unprintable,
 };
@@ -92,6 +92,17 @@ fn audience(words: &[String]) -> Result<CaseAudience, ApiError> {
     let known = words.iter().map(|word| parse_word("notify", word, &CASE_AUDIENCE));
     let known: Vec<&str> = known.collect::<Result<_, _>>()?;
     Ok(CaseAudience { reporter: known.contains(&"reporter"), registrant: known.contains(&"registrant") })
+}
+
+/// Who is told of a measure. A registrant always hears of a redirect, except by a court, which may forbid that.
+fn measure_audience(
+    words: &[String],
+    category: Category,
+    order: &MeasureOrder,
+) -> Result<CaseAudience, ApiError> {
+    let mut audience = audience(words)?;
+    audience.registrant |= order.measure.kind() == MeasureKind::Redirect && category != Category::CourtOrder;
+    Ok(audience)
 }
 
 /// The words of some values, for a command line.

@@ -1,8 +1,8 @@
 //! Opens a case.
 
 use super::{
-    CASE_AUDIENCE, CASE_URL_BYTES_MAX, MeasureOptions, as_evidence, audience, choices, domain_above, host_of,
-    parse_word,
+    CASE_AUDIENCE, CASE_URL_BYTES_MAX, MeasureOptions, as_evidence, choices, domain_above, host_of,
+    measure_audience, parse_word,
 };
 use crate::{
     ApiError, Context, DateTime, Mutation, Prepared, Services, SubmittedCommand, operation::MutationReply,
@@ -124,7 +124,8 @@ pub struct OpenDomainCase {
     /// The first measure, for all domains
     #[arg(long, value_name = "MEASURE", value_parser = choices(&MeasureKind::ALL, MeasureKind::as_str))]
     pub measure: Option<String>,
-    /// Also tell these of the measure by email: reporter, registrant
+    /// Also tell these of the measure by email: reporter, registrant. A redirect always tells the registrant, except in a
+    /// court order
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[arg(long, value_name = "WHO", value_delimiter = ',', value_parser = CASE_AUDIENCE)]
     pub notify: Vec<String>,
@@ -161,8 +162,12 @@ impl Mutation for OpenDomainCase {
             return Err(ApiError::bad_request("measure", "choose the measure that the email is about"));
         }
 
+        let category = parse_word("category", &self.category, &Category::ALL)?;
+        let measure = self.measure.map(|word| self.options.order(&word, Vec::new())).transpose()?;
+        let notify =
+            measure.as_ref().map(|order| measure_audience(&self.notify, category, order)).transpose()?;
         let open = DomainCaseOpen {
-            category: parse_word("category", &self.category, &Category::ALL)?,
+            category,
             names: found.names,
             reference: self.reference.unwrap_or_default().trim().into(),
             received: self.received.map(|at| at.0),
@@ -170,8 +175,8 @@ impl Mutation for OpenDomainCase {
             evidence: services
                 .seal_evidence(&self.text.unwrap_or_default(), [found.urls, self.urls].concat())?,
             reporter: self.reporter.map(person).transpose()?,
-            measure: self.measure.map(|word| self.options.order(&word, Vec::new())).transpose()?,
-            notify: audience(&self.notify)?,
+            measure,
+            notify: notify.unwrap_or_default(),
         };
 
         let mut command = Command::DomainCaseOpen(Box::new(open));

@@ -282,6 +282,7 @@ features! {
         "A change by staff needs approval if it redirects any domain. A registrar can rename a host that another one's domain \
          uses only below its own domains or `.invalid`.";
     NewLockNotices = 10, "The registrant and the registrar get a mail when a registry lock begins.";
+    StaffRedirectNotices = 10, "The registrant gets a mail when staff change a domain's name servers outside of a case.";
     RecoveryKeys = 10, "A registry can have a recovery key, and `doctor` asks for one.";
     WiderPauses = 10,
         "A pause also moves the deadlines of contacts, of requests for registry locks and of referrals. An outage extends \
@@ -294,6 +295,7 @@ features! {
     SuspensionPausesTokens = 10, "An API token doesn't work while the user who made it is suspended.";
     ReservationsKeepNotes = 10, "A name that is reserved or blocked without a note keeps the note that it has.";
     OperationsNamesReserved = 10, "With `icann = true`, the names nic, rdds, whois and www are reserved for staff.";
+    ServiceNamesReserved = 10, "The leader stores the host names of its `cluster.toml`, and only staff can register their domains.";
     RegistrarsKeepAnOwner = 10, "The last of a registrar's users who can manage users can't give that up.";
     SecrecyIsKeptOrRefused = 10, "A disclosure request that asks for secrecy is refused, and never granted, if its legal basis allows none.";
     DecisionsKeepTheirTarget = 10,

@@ -20,6 +20,7 @@ use crate::{
         rule::RuleContext,
         tables::{CONTACT, DOMAIN_CONTACT, DOMAIN_HOST, HOST_NAME},
     },
+    poll::message::PollMessage,
     privacy::former_data::former_address,
     registry_lock::{self, RegistryLock},
     tld::{self, NameLocation},
@@ -58,7 +59,8 @@ pub(crate) fn send(ctx: &mut RuleContext<'_>) -> Result<(), StorageError> {
         }
     }
 
-    let has_notices = tld::any_policy(ctx, |policy| policy.change_notices)?;
+    let is_by_staff = is_by_staff(ctx)?;
+    let has_notices = is_by_staff || tld::any_policy(ctx, |policy| policy.change_notices)?;
     for (id, change) in changed_hosts(ctx)? {
         to_lock_contacts_of_host(ctx, id, change)?;
         if has_notices && change == DomainChange::NameServers {
@@ -67,7 +69,15 @@ pub(crate) fn send(ctx: &mut RuleContext<'_>) -> Result<(), StorageError> {
             }
         }
     }
-    if has_notices { to_registrants(ctx, &changed) } else { Ok(()) }
+    if has_notices { to_registrants(ctx, &changed, is_by_staff) } else { Ok(()) }
+}
+
+/// Whether staff act outside of a case. A case has its own mails, because a court may forbid them.
+fn is_by_staff(ctx: &RuleContext<'_>) -> Result<bool, StorageError> {
+    let is_of_case = |event: &Event| matches!(event, Event::Notice { message: PollMessage::Case { .. }, .. });
+    Ok(ctx.by.is_operator()
+        && !ctx.events.iter().any(is_of_case)
+        && Feature::StaffRedirectNotices.is_on(ctx)?)
 }
 
 /// The hosts that got another name or other addresses, with what that means for their domains.
@@ -146,6 +156,11 @@ fn has_notices(db: &impl Read, name: &DomainName) -> Result<bool, StorageError> 
     Ok(matches!(tld::locate(db, name)?, NameLocation::Registrable { tld, .. } if tld.policy.change_notices))
 }
 
+/// An import links name servers after it has created their domains.
+fn is_importing(db: &impl Read, name: &DomainName) -> Result<bool, StorageError> {
+    Ok(matches!(tld::locate(db, name)?, NameLocation::Registrable { tld, .. } if tld.import.is_some()))
+}
+
 /// What one address is told of a rule.
 struct RegistrantNotice {
     id: ContactId,
@@ -156,11 +171,17 @@ struct RegistrantNotice {
     changes: DomainChanges,
 }
 
-fn to_registrants(ctx: &mut RuleContext<'_>, changed: &Changed) -> Result<(), StorageError> {
+fn to_registrants(
+    ctx: &mut RuleContext<'_>,
+    changed: &Changed,
+    is_by_staff: bool,
+) -> Result<(), StorageError> {
     let replaced = replaced_registrants(&ctx.events);
     let mut by_address = BTreeMap::new();
     for (name, changes) in changed {
-        if !has_notices(ctx, name)? {
+        // A registrant hears of the registry's own redirect whatever the policy says.
+        let is_redirect = is_by_staff && changes.has(DomainChange::NameServers) && !is_importing(ctx, name)?;
+        if !is_redirect && !has_notices(ctx, name)? {
             continue;
         }
         let Some(found) = domain::by_name(ctx, name)? else { continue };

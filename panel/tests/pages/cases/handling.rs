@@ -271,3 +271,16 @@ async fn a_redirect_takes_a_ds_record_only_for_its_owner() {
         assert_eq!(page.text.contains("not for beta-name.test"), status == 422);
     }
 }
+
+#[tokio::test]
+async fn a_redirect_tells_the_registrant_unless_a_court_has_ordered_it() {
+    for (category, is_told) in [("spam", true), ("court-order", false)] {
+        let harness = Harness::new();
+        confirm(&harness, "abuse", "/cases/new", &[("names", "alpha-name.test"), ("category", category)])
+            .await;
+        let fields = [("do", "redirect"), ("ns", "ns1.alpha-dns.example")];
+        let review = harness.post("abuse", "/cases/1/act", &fields).await;
+        assert_eq!(review.status, 200, "{}", review.text);
+        assert_eq!(review.text.contains("Notify by email"), is_told, "{}", review.text);
+    }
+}

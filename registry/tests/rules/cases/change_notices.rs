@@ -111,6 +111,21 @@ fn the_registrant_before_a_change_hears_of_it_if_the_policy_says_so() {
 }
 
 #[test]
+fn the_registrant_hears_of_a_redirect_by_staff_whatever_the_policy_says() {
+    let root = operator().with_reason("test");
+    let add_server = || edit_domain(UNLOCKED, |it| it.add.hosts = name_servers(&["ns.x.invalid"]));
+    assert_eq!(mails_of(&registry_at(9), &root, add_server()), [""; 0]);
+
+    let fixture = registry_at(NEWEST);
+    assert_eq!(mails_of(&fixture, &root, add_server()), ["ada@example.com b.test 1 name-servers"]);
+    let add_ds = edit_domain(UNLOCKED, |it| it.secdns.get_or_insert_default().add.ds = vec![ds(66)]);
+    assert_eq!(mails_of(&fixture, &root, add_ds), [""; 0]);
+
+    let by_court = new_case(Category::CourtOrder, &[UNLOCKED], Some(redirect("ns.sinkhole.net")));
+    assert_eq!(mails_of(&fixture, &root, open_case(by_court)), [""; 0]);
+}
+
+#[test]
 fn a_change_of_many_domains_sends_an_address_one_mail() {
     let fixture = with_notices();
     fixture.done(&operator().with_reason("test"), lock_act(LOCKED, LockAction::End));
