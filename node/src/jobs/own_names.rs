@@ -1,13 +1,14 @@
 //! The leader reserves the domains of the host names in its `cluster.toml`. Whoever registered one could pose as the
 //! registry.
 //!
-//! This is a job because the rules can't read that file, and because either the TLD or the host name can come first.
+//! This is a job because the rules can't read that file, and because either the TLD or the host name can come first. It
+//! also stores the names, so that no registrar gets one before its reservation.
 
 use super::{JobError, Jobs};
 use job::JobSpec;
 use registry::{
     Command, DomainName, domain,
-    tld::{self, NameLocation, ReserveLabel},
+    tld::{self, NameLocation, ReserveLabel, ServiceNamesSet},
 };
 use std::collections::BTreeSet;
 use storage::{StorageError, View};
@@ -25,6 +26,11 @@ impl Jobs {
     }
 
     async fn reserve_domains_of(&self, hosts: &BTreeSet<DomainName>) -> Result<(), JobError> {
+        let update = ServiceNamesSet::if_changed(&self.cluster.store().view(), hosts)?;
+        if let Some(update) = update {
+            self.execute(Command::ServiceNamesSet(update)).await?;
+        }
+
         for host in hosts {
             let reservation = reservation_for(&self.cluster.store().view(), host)?;
             if let Some(reservation) = reservation {

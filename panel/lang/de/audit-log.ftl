@@ -164,6 +164,7 @@ did-hold = Ausgehende Jobs nach Wiederherstellung angehalten oder fortgesetzt
 did-numbers-skip = Nächste Nummer eines Nummernkreises erhöht
 did-key-activate = Schlüssel aktiviert
 did-recovery-key-set = Wiederherstellungsschlüssel festgelegt
+did-service-names-set = Namen der Dienste der Registry erfasst
 did-key-propose = Neuer Schlüssel angekündigt
 did-key-retire = Stilllegung eines Schlüssels angekündigt
 did-key-retired = Schlüssel stillgelegt

@@ -164,6 +164,7 @@ did-hold = Outgoing jobs paused or resumed after a restore
 did-numbers-skip = Next number of a series raised
 did-key-activate = Encryption key activated
 did-recovery-key-set = Recovery key set
+did-service-names-set = Names of the registry’s services recorded
 did-key-propose = Encryption key proposed
 did-key-retire = Encryption key scheduled for retirement
 did-key-retired = Encryption key retired

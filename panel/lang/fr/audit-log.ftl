@@ -164,6 +164,7 @@ did-hold = Tâches sortantes suspendues ou reprises après restauration
 did-numbers-skip = Prochain numéro d’une série augmenté
 did-key-activate = Clé de chiffrement activée
 did-recovery-key-set = Clé de récupération définie
+did-service-names-set = Noms des services du registre enregistrés
 did-key-propose = Clé de chiffrement proposée
 did-key-retire = Retrait d’une clé de chiffrement annoncé
 did-key-retired = Clé de chiffrement retirée

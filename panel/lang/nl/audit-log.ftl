@@ -164,6 +164,7 @@ did-hold = Uitgaande taken na herstel gepauzeerd of hervat
 did-numbers-skip = Volgend nummer van een reeks verhoogd
 did-key-activate = Encryptiesleutel geactiveerd
 did-recovery-key-set = Herstelsleutel ingesteld
+did-service-names-set = Namen van de diensten van de registry vastgelegd
 did-key-propose = Encryptiesleutel aangekondigd
 did-key-retire = Intrekking van encryptiesleutel aangekondigd
 did-key-retired = Encryptiesleutel ingetrokken

@@ -76,6 +76,7 @@ pub fn required_permission(command: &Command, by: &Actor) -> Option<Permission> 
         | Command::WebhookTest(_)
         | Command::WebhookRetry(_) => Some(RegistrarAccess),
         Command::ApiTokensUsed(_)
+        | Command::ServiceNamesSet(_)
         | Command::WebhookRecord(_)
         | Command::WebhookSealUrl(_)
         | Command::WebhooksSkip(_) => Some(ClusterOperate),

@@ -509,6 +509,8 @@ commands! {
         approval always, locks unrelated, loss setting, resend no, step_up never;
     FailureNotify(Box<crate::cluster::failures::FailureNotify>) "failure_notify" since 10, family Other,
         approval never, locks unrelated, loss routine, resend no, step_up never;
+    ServiceNamesSet(crate::tld::ServiceNamesSet) "service_names_set" since 10, family Other,
+        approval never, locks unrelated, loss routine, resend no, step_up never;
 }
 
 impl Command {

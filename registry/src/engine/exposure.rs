@@ -31,8 +31,8 @@ words! {
             "Each application, with its name, registrar, contacts' handles and price. The IDs and labels of \
              marks, the Clearinghouse's lists, and LORDN files.",
         Policies = "policies" =>
-            "Settings, policies and their drafts, prices, promotions, reserved names with their notes, and the \
-             terms and SHA-256 hashes of allocation tokens.",
+            "Settings, policies and their drafts, prices, promotions, reserved names with their notes, the \
+             host names of the services, and the terms and SHA-256 hashes of allocation tokens.",
         Registrars = "registrars" =>
             "Address, e-mail addresses, phone numbers, VAT ID, allowed networks, certificates' fingerprints, \
              limits, alarms, and the note of a suspension or freeze.",

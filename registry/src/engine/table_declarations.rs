@@ -64,6 +64,7 @@ declare! {
         .link("import", &IMPORT, |_, it| list(it.import))
         .link("idn", &IDN_TABLE, |_, it| list(it.policy.idn.iter().map(|table| table.digest)));
     LABEL_ENTRY reveals Policies: link_tld(|key, _| key.0);
+    SERVICE_NAME reveals Policies: none();
     FORMER_LABEL_ENTRY reveals Policies: none();
     LIST_CHANGE reveals Policies: deadline(|db, number, _| task_of(db, &TaskTarget::ListChange(*number)));
     LIST_PART reveals Policies: link("change", &LIST_CHANGE, |key, _| vec![key.0]).repair_by_removal(Stage::Link);

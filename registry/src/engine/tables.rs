@@ -56,6 +56,8 @@ pub const BRANDING: Table<u8, Branding> = Table::new(99, "branding");
 pub const TLD: Table<DomainName, Tld> = Table::new(2, "tld");
 /// Reserved and blocked labels: (TLD number, label).
 pub const LABEL_ENTRY: Table<(TldId, String), LabelEntry> = Table::new(3, "mark");
+/// The host names of the registry's own services, and their suffixes.
+pub const SERVICE_NAME: Index<DomainName> = Index::new(237, "service_name");
 /// What the lists said about a label before each change.
 pub const FORMER_LABEL_ENTRY: Table<LabelHistoryKey, ListEntry> = Table::new(96, "former_mark");
 /// Long changes to the lists that are not written yet, by number.

@@ -390,6 +390,7 @@ pinned! { commands Command {
     AccountClose = crate::billing::closed_accounts::close("alpha", "EUR"),
     RecoveryKeySet = crate::key_rotation::set_recovery_key(1, 1),
     FailureNotify = Command::FailureNotify(Box::default()),
+    ServiceNamesSet = Command::ServiceNamesSet(registry::tld::ServiceNamesSet::default()),
 } }
 
 pinned! { number_series NumberSeries {

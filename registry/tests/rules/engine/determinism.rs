@@ -294,10 +294,13 @@ fn random_histories_reach_every_command() {
     ] {
         guards.try_out(&view, &sample);
     }
-    // No other rule reads the recovery key, so a history would add nothing.
-    let (view, sample) = crate::key_rotation::recovery_key_sample();
-    guards.try_out(&view, &sample);
-    done.insert(sample.request.command.name().into(), 1);
+    // These only store what they carry, so a history would add nothing.
+    for (view, sample) in
+        [crate::key_rotation::recovery_key_sample(), crate::tld::own_names::service_names_sample()]
+    {
+        guards.try_out(&view, &sample);
+        done.insert(sample.request.command.name().into(), 1);
+    }
 
     // The rarest commands succeed about once in a thousand histories, so the limit must be far above that.
     // Other seeds need not reach them all, and an unlucky one would outlast the soak's deadline.

@@ -5,7 +5,7 @@ mod branding;
 pub mod cctld;
 pub mod deletion_when_unused;
 mod outage;
-mod own_names;
+pub mod own_names;
 pub mod pause;
 mod policy_validation;
 mod staged_label_lists;

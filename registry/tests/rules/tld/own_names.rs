@@ -7,9 +7,9 @@ use crate::{
     zone::publication::{dns, publish, published},
 };
 use registry::{
-    Refusal,
+    Actor, Command, Outcome, Refusal,
     domain::DomainCreate,
-    tld::{DataModel, DnsPolicy, Policy, TldCreate},
+    tld::{DataModel, DnsPolicy, Policy, ServiceNamesSet, TldCreate},
     view::{self, DasStatus},
     zone::{self, ZoneFollower},
 };
@@ -34,6 +34,36 @@ fn every_name_in_any_dns_key_reserves_its_domain() {
     fixture.done(&operator().with_reason("ours"), create(by_staff));
     set_dns(&fixture, "test", dns("example"));
     fixture.done(&BETA, create(domain("post.example")));
+}
+
+/// A command that succeeds, with the state before it.
+pub fn service_names_sample() -> (storage::View, registry::StampedRequest) {
+    let fixture = Fixture::new();
+    let view = fixture.view();
+    let set = ServiceNamesSet { names: [name("nic.example")].into() };
+    let request = fixture.request(&Actor::System, Command::ServiceNamesSet(set));
+    assert!(matches!(fixture.send(&request), Outcome::Done(_)));
+    (view, registry::StampedRequest { at: fixture.now(), request: request.into() })
+}
+
+#[test]
+fn the_domain_of_a_service_is_never_free_in_a_new_tld() {
+    let fixture = Fixture::new();
+    let update = |fixture: &Fixture, host: &str| {
+        ServiceNamesSet::if_changed(&fixture.view(), &[name(host)].into()).unwrap()
+    };
+    let store = |host: &str| Command::ServiceNamesSet(update(&fixture, host).unwrap());
+    assert_eq!(update(&Fixture::at_level(9), "epp.nic.isle"), None);
+    assert_eq!(fixture.refused(&operator(), store("epp.nic.isle")), Refusal::NotOperator);
+    fixture.done(&Actor::System, store("epp.nic.isle"));
+    assert_eq!(update(&fixture, "epp.nic.isle"), None);
+
+    fixture.operate(create_tld(new_tld("isle", DataModel::Minimum, &[], "ISLE")));
+    assert!(matches!(fixture.refused(&BETA, create(domain("nic.isle"))), Refusal::Reserved { .. }));
+    fixture.done(&BETA, create(domain("epp.isle")));
+
+    fixture.done(&Actor::System, store("epp.registry.isle"));
+    fixture.done(&BETA, create(domain("nic.isle")));
 }
 
 #[test]
