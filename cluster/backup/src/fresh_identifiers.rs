@@ -44,6 +44,11 @@ pub(crate) struct Counters {
 }
 
 impl Counters {
+    /// The highest log index among them, or 0.
+    pub(crate) fn last_index(all: &[Counters]) -> u64 {
+        all.iter().map(|counters| counters.index).max().unwrap_or(0)
+    }
+
     fn of_header(header: &StateHeader) -> Counters {
         let time = Timestamp(header.state_time);
         Counters { time, index: header.index, next_id: header.next_id, next_number: 0 }

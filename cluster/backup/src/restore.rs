@@ -108,7 +108,7 @@ pub(crate) async fn examine(
     let location = &catalog.location;
     let restored = target.store.view().header().clone();
     let mut seen = Counters::of_backups(catalog).await?;
-    let end = seen.iter().map(|counters| counters.index).max().unwrap_or(0);
+    let end = Counters::last_index(&seen);
 
     let scratch = target.staging.scratch();
     // The clusters that went on after this state, and whose last state is not known yet.
@@ -117,7 +117,7 @@ pub(crate) async fn examine(
     let mut loss = None;
     if options.at.is_some() && end > restored.index {
         let events_dir = target.staging.lost_events();
-        match restore_loss::find(catalog, target.store.clone(), &scratch, events_dir).await {
+        match restore_loss::find(catalog, end, target.store.clone(), &scratch, events_dir).await {
             Ok((found, counters)) => {
                 if let Some(reason) = &found.incomplete
                     && !options.skips_repetition

@@ -48,16 +48,13 @@ impl TakenBack {
         !self.changes.is_empty() || !self.events.is_empty()
     }
 
-    /// Marks the list as incomplete if the cluster has gone on beyond the examined log.
-    async fn note_missing_log(&mut self, catalog: &BackupCatalog) -> Result<(), BackupError> {
-        let end =
-            Counters::of_backups(catalog).await?.iter().map(|counters| counters.index).max().unwrap_or(0);
+    /// Marks the list as incomplete if the cluster has gone on beyond the examined log, to the entry `end`.
+    fn note_missing_log(&mut self, catalog: &BackupCatalog, end: u64) {
         // The heartbeats of an idle cluster wait for their upload, so a backup can be ahead of the log.
         let is_same_state = |last: &BackupManifest| last.index == end && last.digest == self.digest;
         if self.index < end && !catalog.backups.last().is_some_and(is_same_state) {
             self.incomplete.get_or_insert_with(|| format!("the archived log ends before entry {end}"));
         }
-        Ok(())
     }
 
     /// Adds what an earlier cluster has lost. Where both have changed an object, the successor's change counts.
@@ -91,12 +88,13 @@ pub enum Repetition {
 }
 
 /// Replays the log after `restored`, as far as it can be read. The copy is made in `scratch`, and deleted again. The
-/// registrars' files go to `events_dir`. Also returns the counters at the end.
+/// registrars' files go to `events_dir`. Also returns the counters at the end. `end` is the last entry that the backups know.
 ///
 /// # Errors
 /// The location can't be read, or there is no room for the copy.
 pub(crate) async fn find(
     catalog: &BackupCatalog,
+    end: u64,
     restored: Arc<Store>,
     scratch: &Path,
     events_dir: PathBuf,
@@ -109,7 +107,7 @@ pub(crate) async fn find(
     let index = states.restored.applied();
     let reader = ArchiveReader::open(catalog, index + 1).await?;
     let (mut found, counters) = states.examine(reader, EventFiles { dir: events_dir, after: index }).await?;
-    found.note_missing_log(catalog).await?;
+    found.note_missing_log(catalog, end);
     Ok((found, counters))
 }
 
@@ -126,7 +124,7 @@ pub(crate) async fn find_after_backup(
 ) -> Result<TakenBack, BackupError> {
     let reader = ArchiveReader::after(catalog, start).await?;
     let (mut found, _) = Arc::new(States { restored, lost }).examine(reader, events).await?;
-    found.note_missing_log(catalog).await?;
+    found.note_missing_log(catalog, Counters::last_index(&Counters::of_backups(catalog).await?));
     Ok(found)
 }
 

@@ -65,7 +65,7 @@ impl SelectedCluster {
         for id in &self.without_backup {
             let is_successor = match (&own, ClusterMarker::read(&root.for_cluster(id)).await?) {
                 (Some(own), Some(other)) => {
-                    !other.is_held && other.since_ms > own.since_ms && !other.keys.is_disjoint(&own.keys)
+                    succession::is_relative(&other, own) && other.since_ms > own.since_ms
                 }
                 _ => configured == Some(id.as_str()),
             };

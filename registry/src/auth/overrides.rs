@@ -241,9 +241,7 @@ impl<R: Read> Finder<'_, R> {
         // Outside the add grace period, the redemption period usually outlasts that delay.
         let tld = tld::for_domain(self.db, &name)?;
         let kept_days = tld.policy.redemption_days.saturating_add(tld.policy.pending_delete_days);
-        let mut deferred = domain.clone();
-        deferred.defer_graces(&tld);
-        let is_free_sooner = deferred.is_new(self.at) || kept_days < domain::HELD_RELEASE_DAYS;
+        let is_free_sooner = domain.is_new(&tld, self.at) || kept_days < domain::HELD_RELEASE_DAYS;
         if is_free_sooner && domain.held_release_time(self.db, &tld.policy, self.at)?.is_some() {
             self.found.push(OverrideKind::HeldRelease.into());
         }

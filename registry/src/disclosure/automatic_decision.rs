@@ -70,7 +70,11 @@ pub fn breaks_secrecy(
     ground: &str,
 ) -> Result<bool, RuleError> {
     let Some(terms) = policy.legal_basis(who, ground) else { return Ok(false) };
-    Ok(terms.tell != NotifyWhen::Later || repository::load(db)?.settings.quiet_days == 0)
+    tells_at_once(db, Some(terms.tell))
+}
+
+fn tells_at_once(db: &impl Read, tell: Option<NotifyWhen>) -> Result<bool, RuleError> {
+    Ok(tell != Some(NotifyWhen::Later) || repository::load(db)?.settings.quiet_days == 0)
 }
 
 /// Whether everybody can see this of a contact.
@@ -207,12 +211,11 @@ pub(super) fn grant(
     };
     let copy = copy.filter(is_matching_copy).ok_or(RuleError::Superseded)?;
 
-    let is_silent =
-        request.wants_secrecy && request.terms.as_ref().is_some_and(|t| t.tell == NotifyWhen::Later);
+    let tell = request.terms.as_ref().map(|terms| terms.tell);
+    let is_silent = request.wants_secrecy && tell == Some(NotifyWhen::Later);
     let quiet_period_ms = i64::from(repository::load(ctx)?.settings.quiet_days) * 24 * HOUR_MS;
     // The request can be older than the feature, or than the setting.
-    let tells_at_once = !is_silent || quiet_period_ms == 0;
-    if request.wants_secrecy && tells_at_once && Feature::SecrecyIsKeptOrRefused.is_on(ctx)? {
+    if request.wants_secrecy && tells_at_once(&*ctx, tell)? && Feature::SecrecyIsKeptOrRefused.is_on(ctx)? {
         return Err(Refusal::SecrecyUnavailable.into());
     }
 

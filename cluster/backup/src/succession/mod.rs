@@ -135,6 +135,10 @@ async fn neighbours(own: &BackupLocation) -> Result<Vec<BackupLocation>, BackupE
 /// `None` if that folder is of a held copy, or of another registry than `own` describes.
 async fn relative(location: BackupLocation, own: &ClusterMarker) -> Result<Option<Relative>, BackupError> {
     let Some(marker) = ClusterMarker::read(&location).await? else { return Ok(None) };
-    let is_relative = !marker.is_held && !marker.keys.is_disjoint(&own.keys);
-    Ok(is_relative.then_some(Relative { location, since: Timestamp(marker.since_ms) }))
+    Ok(is_relative(&marker, own).then_some(Relative { location, since: Timestamp(marker.since_ms) }))
+}
+
+/// Whether `other` is of a live cluster of the same registry as `own`.
+pub(crate) fn is_relative(other: &ClusterMarker, own: &ClusterMarker) -> bool {
+    !other.is_held && !other.keys.is_disjoint(&own.keys)
 }

@@ -299,10 +299,10 @@ fn with_present_sponsor(
 ) -> Result<RecordChange<host::HostPrevious>, StorageError> {
     let mut change = change.clone();
     if let RecordChange::Deleted { was, .. } = &mut change
-        && let Some(Some(name)) = &was.superordinate
-        && let Some(domain) = domain::by_name(db, name)?
+        && let Some(superordinate) = &was.superordinate
+        && let Some(sponsor) = host::superordinate_sponsor(db, superordinate.as_ref())?
     {
-        was.sponsor = Some(domain.sponsor);
+        was.sponsor = Some(sponsor);
     }
     Ok(change)
 }

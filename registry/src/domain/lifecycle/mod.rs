@@ -124,9 +124,12 @@ impl Domain {
     }
 
     /// Whether a delete frees the name at once: it waits for approval, or is in its add grace period.
-    pub(crate) fn is_new(&self, at: Timestamp) -> bool {
+    pub(crate) fn is_new(&self, tld: &Tld, at: Timestamp) -> bool {
         self.pending_create().is_some()
-            || self.open_graces(at).any(|grace| grace.service == BillableService::Create)
+            || self
+                .graces
+                .iter()
+                .any(|grace| grace.service == BillableService::Create && tld.grace_end(grace.until) > at)
     }
 
     /// Whether its registrar has cancelled it for the end of its term. Some set `clientRenewProhibited` as part of an
@@ -332,7 +335,7 @@ fn auto_delete(
     let mut new = old.clone();
     // A hold ends whether or not the registrar has cancelled the domain.
     if old.is_cancelled(&tld.policy) && !matches!(old.stage, DomainStage::OnHold { .. }) {
-        new.preserve_measures(ctx, &tld.policy, ctx.at)?;
+        new.preserve_measures(ctx, tld, ctx.at)?;
     }
     if matches!(old.stage, DomainStage::PendingRestore { .. }) {
         new.safeguards.has_missed_report = Feature::RepeatedRestoresRenew.is_on(ctx)?;
@@ -365,8 +368,8 @@ pub(crate) fn delete_unverified(
     let tld = tld::for_domain(ctx, name)?;
     let mut new = old.clone();
     // Its registrar chooses the registrant, and so can bring this about.
-    new.preserve_measures(ctx, &tld.policy, ctx.at)?;
-    let stage = stage_after_refunding_delete(ctx, &tld.policy, &new, DeletedBy::Scheduler);
+    new.preserve_measures(ctx, &tld, ctx.at)?;
+    let stage = stage_after_refunding_delete(ctx, &tld, &new, DeletedBy::Scheduler);
     if stage.is_none() && !host::unlink_subordinates(ctx, name)? {
         return Ok(false);
     }
@@ -404,17 +407,17 @@ fn begin_deletion(
 /// [`stage_after_delete`] for a delete that refunds open grace periods. A refunded create leaves nothing to redeem.
 pub(super) fn stage_after_refunding_delete(
     ctx: &RuleContext<'_>,
-    policy: &Policy,
+    tld: &Tld,
     domain: &Domain,
     deleted_by: DeletedBy,
 ) -> Option<DomainStage> {
-    if domain.is_new(ctx.at) {
+    if domain.is_new(tld, ctx.at) {
         return domain
             .safeguards
             .earliest_release
             .map(|until| DomainStage::PendingDelete { until, deleted_by });
     }
-    stage_after_delete(ctx, policy, domain, deleted_by)
+    stage_after_delete(ctx, &tld.policy, domain, deleted_by)
 }
 
 /// The stage that follows a delete; `None`: the name is free at once.

@@ -177,9 +177,7 @@ pub(super) fn record(ctx: &mut RuleContext<'_>, name: &DomainName, domain: &Doma
 
 /// A delete in the add grace period starts none, or a registrar could put the fee on any free name at no cost.
 fn starts_steps(tld: &Tld, domain: &Domain, purge: Timestamp) -> bool {
-    let mut deferred = domain.clone();
-    deferred.defer_graces(tld);
-    !deferred.is_new(purge) && !domain.safeguards.is_create_refunded
+    !domain.is_new(tld, purge) && !domain.safeguards.is_create_refunded
 }
 
 fn target((tld_name, label): &LabelKey) -> TaskTarget {

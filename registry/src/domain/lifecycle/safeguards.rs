@@ -91,12 +91,12 @@ impl Domain {
     pub(in crate::domain) fn preserve_measures(
         &mut self,
         db: &impl Read,
-        policy: &Policy,
+        tld: &Tld,
         at: Timestamp,
     ) -> Result<(), StorageError> {
-        if let Some(release) = self.held_release_time(db, policy, at)? {
+        if let Some(release) = self.held_release_time(db, &tld.policy, at)? {
             self.safeguards.earliest_release = Some(release);
-            self.safeguards.is_create_refunded = self.is_new(at);
+            self.safeguards.is_create_refunded = self.is_new(tld, at);
         }
         Ok(())
     }
