@@ -310,11 +310,20 @@ async fn main() -> ExitCode {
             if json {
                 output::json_error(&stop.json());
             } else {
-                output::note(&format!("namingo-admin: {}", command_hint::complete(&stop.to_string())));
+                output::note(&format!("namingo-admin: {}", error_text(&stop)));
             }
             ExitCode::from(stop.exit_status())
         }
     }
+}
+
+/// An error may repeat an argument, and what a user has typed stays as it is.
+fn error_text(error: &CliError) -> String {
+    let text = error.to_string();
+    if std::env::args_os().skip(1).any(|word| command_hint::has_command(&word.to_string_lossy())) {
+        return text;
+    }
+    command_hint::complete(&text)
 }
 
 async fn run(cli: Cli) -> Result<CommandOutput, CliError> {

@@ -3,6 +3,9 @@
 //! A message has the whole command, with its values passed through [`quote`]. Its author often can't know how the
 //! reader reaches the cluster: the message may come from a rule on another machine. So each program declares its
 //! [`ConnectionOptions`] at startup, and [`complete`] inserts them where the message is printed.
+//!
+//! It can't tell a command from a user's text that looks like one. Where there may be such text, use
+//! [`complete_command`] or [`ConnectionOptions::note`].
 
 use std::{
     ffi::OsStr,
@@ -47,20 +50,14 @@ pub fn complete(text: &str) -> String {
     in_use().complete(text)
 }
 
+/// [`ConnectionOptions::complete_command`] with the options of this process.
+pub fn complete_command(command: &str) -> String {
+    in_use().complete_command(command)
+}
+
 /// Whether [`complete`] may change the text.
 pub fn has_command(text: &str) -> bool {
     text.contains(PROGRAM)
-}
-
-/// Whether the text after the program's name repeats an argument of this process. What a user has typed stays as it is.
-fn is_typed(rest: &str) -> bool {
-    std::env::args_os().skip(1).any(|argument| {
-        let argument = argument.to_string_lossy();
-        // A message may have escaped what follows such a character.
-        let mut commands =
-            argument.split(PROGRAM).skip(1).filter_map(|tail| tail.split(['"', '\'', '\\', '\n']).next());
-        commands.any(|command| !command.is_empty() && rest.starts_with(command))
-    })
 }
 
 impl ConnectionOptions {
@@ -80,9 +77,29 @@ impl ConnectionOptions {
         out
     }
 
+    /// Inserts the options into one command. Its arguments stay as they are.
+    pub fn complete_command(&self, command: &str) -> String {
+        match command.strip_prefix(PROGRAM) {
+            Some(rest) => format!("{PROGRAM}{}", self.command(rest)),
+            None => command.to_owned(),
+        }
+    }
+
+    /// What to add to a text that must stay as it is: the options that its first incomplete command lacks.
+    pub fn note(&self, text: &str) -> Option<String> {
+        let rest = text.split(PROGRAM).skip(1).find(|rest| self.command(rest) != *rest)?;
+        let options = match &self.config {
+            Some(config) if WITH_CONFIG.iter().any(|name| rest.starts_with(name)) => {
+                format!("--config {}", quote(config))
+            }
+            _ => self.flags(rest).trim_end().to_owned(),
+        };
+        Some(format!(" (add the options {options})"))
+    }
+
     /// `rest` is the text after the program's name.
     fn command(&self, rest: &str) -> String {
-        if !rest.starts_with(|c: char| c.is_ascii_lowercase()) || is_typed(rest) {
+        if !rest.starts_with(|c: char| c.is_ascii_lowercase()) {
             return rest.to_owned();
         }
 
@@ -98,6 +115,11 @@ impl ConnectionOptions {
             return format!("{name}{node}{flag}{more}");
         }
 
+        self.flags(rest) + rest
+    }
+
+    /// The options that come before a command, each with a space after it.
+    fn flags(&self, rest: &str) -> String {
         let flags = [
             ("--data-dir", self.data_dir.as_ref().map(quote)),
             ("--socket-dir", self.socket_dir.as_ref().map(quote)),
@@ -109,6 +131,6 @@ impl ConnectionOptions {
             ),
         ];
         let flags = flags.into_iter().filter_map(|(flag, value)| Some(format!("{flag} {} ", value?)));
-        flags.collect::<String>() + rest
+        flags.collect()
     }
 }

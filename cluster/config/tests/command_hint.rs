@@ -51,3 +51,21 @@ fn a_shell_reads_quoted_values_back() {
         assert_eq!(String::from_utf8(output.stdout).unwrap(), format!("[{word}]"));
     }
 }
+
+#[test]
+fn text_that_looks_like_a_command_can_stay_as_it_is() {
+    let options =
+        ConnectionOptions { config: Some("c.toml".into()), node: Some(2), ..ConnectionOptions::default() };
+    assert_eq!(
+        options.complete_command("namingo-admin registrar api-token revoke alpha 'namingo-admin doctor'"),
+        "namingo-admin --node 2 registrar api-token revoke alpha 'namingo-admin doctor'"
+    );
+
+    for (text, note) in [
+        ("see `namingo-admin doctor`", Some(" (add the options --node 2)")),
+        ("`namingo-admin cluster replace-node 2`", Some(" (add the options --config c.toml)")),
+        ("see `namingo-admin --node 2 doctor`", None),
+    ] {
+        assert_eq!(options.note(text).as_deref(), note);
+    }
+}

@@ -3,7 +3,7 @@
 //! The reader of the log may be slow, blocked or gone. The node never waits for it. If the queue is full or a write
 //! fails, lines are dropped and counted.
 
-use config::command_hint;
+use config::command_hint::{self, ConnectionOptions};
 use parking_lot::Mutex;
 use std::{
     fmt,
@@ -56,15 +56,15 @@ pub fn start(node: Option<u64>, filter: &str) {
         .thread_name("log")
         .finish(BatchWriter(BufWriter::with_capacity(BUFFER_BYTES, IgnoreErrors(stderr()))));
     *LOG.lock() = Some((guard, writer.error_counter()));
-    // Only warnings and errors suggest commands. Other lines, such as the security log's, quote what users have typed.
+    // Only warnings and errors suggest commands.
     let queue = writer.clone();
-    let completing = move || CompleteCommands(queue.clone());
+    let noting = move || NoteOptions(queue.clone(), command_hint::in_use());
     #[cfg(feature = "otlp")]
     let filter = filter.add_directive(super::otlp::always());
     let subscriber = tracing_subscriber::fmt()
         .with_env_filter(filter)
         .with_timer(LinePrefix { node })
-        .with_writer(completing.with_max_level(Level::WARN).or_else(writer))
+        .with_writer(noting.with_max_level(Level::WARN).or_else(writer))
         .log_internal_errors(false)
         .with_ansi(stderr().is_terminal())
         .with_target(false)
@@ -121,13 +121,16 @@ impl<W: io::Write> io::Write for IgnoreErrors<W> {
     }
 }
 
-/// Completes the commands in each line.
-struct CompleteCommands<W>(W);
+/// Ends a line with the options that its command needs. The line itself stays, because it may quote stored text.
+struct NoteOptions<'o, W>(W, &'o ConnectionOptions);
 
-impl<W: io::Write> io::Write for CompleteCommands<W> {
+impl<W: io::Write> io::Write for NoteOptions<'_, W> {
     fn write(&mut self, line: &[u8]) -> io::Result<usize> {
-        match str::from_utf8(line).ok().filter(|text| command_hint::has_command(text)) {
-            Some(text) => self.0.write_all(command_hint::complete(text).as_bytes()).map(|()| line.len()),
+        let text = String::from_utf8_lossy(line);
+        match self.1.note(&text) {
+            Some(note) => {
+                self.0.write_all(format!("{}{note}\n", text.trim_end()).as_bytes()).map(|()| line.len())
+            }
             None => self.0.write(line),
         }
     }
@@ -149,5 +152,23 @@ impl<W: io::Write> io::Write for BatchWriter<W> {
         self.0.flush()?;
         thread::sleep(BATCH_DELAY);
         Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::io::Write;
+
+    #[test]
+    fn a_warning_quotes_stored_text_as_it_is() {
+        let options = ConnectionOptions { node: Some(2), ..ConnectionOptions::default() };
+        let mut writer = NoteOptions(Vec::new(), &options);
+        writer.write_all(b"WARN refused name=\"namingo-admin doctor\"\n").unwrap();
+        writer.write_all(b"WARN slow\n").unwrap();
+        assert_eq!(
+            String::from_utf8(writer.0).unwrap(),
+            "WARN refused name=\"namingo-admin doctor\" (add the options --node 2)\nWARN slow\n"
+        );
     }
 }

@@ -305,7 +305,11 @@ async fn credentials(
 }
 
 fn credential_row(credential: &KnownCredentialView) -> [String; 3] {
-    [credential.kind.to_string(), credential.owner.clone(), command_hint::complete(&credential.command)]
+    [
+        credential.kind.to_string(),
+        credential.owner.clone(),
+        command_hint::complete_command(&credential.command),
+    ]
 }
 
 async fn update(target: &TargetNode, request: &UpdateUser, what: &str) -> Result<CommandOutput, CliError> {

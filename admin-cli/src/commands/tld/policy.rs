@@ -321,7 +321,11 @@ fn render_next_step(plan: &PolicyPlan, file: &Path) -> String {
     let reason = if needs_reason { " --reason TEXT" } else { "" };
     let apply =
         format!("namingo-admin tld apply {}{reason} --plan {}", command_hint::quote(file), plan.number);
-    format!("\n{}{about}\nTo do exactly this: {}\n", render_changes(plan), command_hint::complete(&apply))
+    format!(
+        "\n{}{about}\nTo do exactly this: {}\n",
+        render_changes(plan),
+        command_hint::complete_command(&apply)
+    )
 }
 
 /// What a plan says besides its changes.
