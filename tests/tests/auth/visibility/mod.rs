@@ -1,8 +1,9 @@
 //! Searches for what one registrar can learn of another.
 //!
 //! Two registrars, their users and tokens, and staff create, change, transfer, delete and reuse a few names. Each value,
-//! user and token is a marker that occurs nowhere else. Then each registrar reads all that each interface offers. It may
-//! find only the markers that "What a registrar sees of another" in `docs/reference/permissions.md` allows.
+//! user and token is a marker that occurs nowhere else, and so are payments, a case, a lock and applications. Then each
+//! registrar reads all that each interface offers. It may find only the markers that "What a registrar sees of another"
+//! in `docs/reference/permissions.md` allows.
 //!
 //! A failure lists all leaks of a seed, each with the first request that showed it. The output above has the steps.
 //! `NAMINGO_SEED` repeats one seed.
@@ -10,6 +11,7 @@
 mod markers;
 mod panel_crawler;
 mod readers;
+mod records;
 mod scenario;
 
 use markers::Markers;

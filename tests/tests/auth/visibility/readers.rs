@@ -2,11 +2,16 @@
 
 use super::{
     panel_crawler,
+    records::LOCKED,
     scenario::{CONTACTS, DOMAINS, HOSTS, REGISTRARS, Scenario},
 };
 use crate::http_api::in_process::frame;
 use operations::EventPayload;
-use registry::webhook::{self, event};
+use registry::{
+    engine::event::Event,
+    mail::{MailNotice, MailRecipient},
+    webhook::{self, event},
+};
 use serde_json::Value;
 use test_support::html::attribute;
 
@@ -18,16 +23,18 @@ pub enum Interface {
     Epp,
     Poll,
     Webhook,
+    Mail,
 }
 
 impl Interface {
-    pub const ALL: [Interface; 6] = [
+    pub const ALL: [Interface; 7] = [
         Interface::Panel,
         Interface::Export,
         Interface::Api,
         Interface::Epp,
         Interface::Poll,
         Interface::Webhook,
+        Interface::Mail,
     ];
 }
 
@@ -45,6 +52,7 @@ pub fn read_all(scenario: &Scenario, registrar: &str, samples: usize) -> Vec<Rea
     all.extend(api(scenario, registrar));
     all.extend(epp(scenario, registrar));
     all.extend(webhooks(scenario, registrar));
+    all.extend(mails(scenario, registrar));
     // This empties the queue, which the panel and the API show too.
     all.extend(polls(scenario, registrar));
     all
@@ -55,7 +63,9 @@ pub fn paths_of(scenario: &Scenario, route: &str) -> Vec<String> {
     let Some((start, rest)) = route.split_once('{') else { return vec![route.to_owned()] };
     let (_, end) = rest.split_once('}').unwrap();
     let values: Vec<&str> = match start {
-        "/domains/" => DOMAINS.into(),
+        "/domains/" => DOMAINS.into_iter().chain([LOCKED]).collect(),
+        "/accounts/" => vec!["EUR"],
+        "/applications/" => scenario.applications.iter().map(String::as_str).collect(),
         "/hosts/" => HOSTS.into(),
         "/contacts/" => CONTACTS.into(),
         "/registrars/" => REGISTRARS.into(),
@@ -135,4 +145,26 @@ fn webhooks(scenario: &Scenario, registrar: &str) -> Vec<Reading> {
         Reading { interface: Interface::Webhook, request: payload.id, is_refused: false, text }
     };
     found.events.iter().map(EventPayload::from).map(read).collect()
+}
+
+/// The values from which the leader would write the mails to the registrar and to its owner.
+fn mails(scenario: &Scenario, registrar: &str) -> Vec<Reading> {
+    let (own, _) = registry::registrar::by_handle(&scenario.fixture.view(), registrar).unwrap().unwrap();
+    let is_own = |notice: &&MailNotice| match &notice.to {
+        MailRecipient::Registrar { id } | MailRecipient::AbuseContact { registrar: id } => *id == own,
+        MailRecipient::User { name } => *name == scenario.parties[registrar].owner,
+        _ => false,
+    };
+
+    let mut all = Vec::new();
+    for event in scenario.fixture.events() {
+        let Event::Mail(mail) = event else { continue };
+        all.extend(mail.notices.iter().filter(is_own).map(|notice| Reading {
+            interface: Interface::Mail,
+            request: format!("{:?}", notice.kind),
+            is_refused: false,
+            text: format!("{notice:?}"),
+        }));
+    }
+    all
 }

@@ -1,6 +1,9 @@
 //! Takes random steps with a few names. A refused command is a step too.
 
-use super::markers::{Markers, PresentValue};
+use super::{
+    markers::{Markers, PresentValue},
+    records,
+};
 use crate::{
     fixture::*,
     http_api::in_process::{Server, add_token},
@@ -34,12 +37,20 @@ pub struct Party {
     actors: Vec<Actor>,
 }
 
+impl Party {
+    pub fn as_owner(&self) -> Actor {
+        Actor::User { registrar: self.id, name: self.owner.as_str().into() }
+    }
+}
+
 pub struct Scenario {
     pub fixture: Fixture,
     pub server: Server,
     pub markers: Markers,
     /// By clID.
     pub parties: BTreeMap<&'static str, Party>,
+    /// The IDs of the registrars' applications.
+    pub applications: Vec<String>,
     /// When each step was taken.
     pub instants: Vec<Timestamp>,
     /// The rare cases that have happened, such as `host reused`.
@@ -56,12 +67,15 @@ impl Scenario {
         let server = Server::start(&fixture);
         let mut markers = Markers::default();
         let parties = REGISTRARS.map(|handle| (handle, add_party(&fixture, &server, &mut markers, handle)));
+        let parties = BTreeMap::from(parties);
+        let applications = records::add_all(&fixture, &mut markers, &parties);
         let staff = Actor::operator(&markers.new_word("staff", "name")).with_reason("a ticket");
         Scenario {
             fixture,
             server,
             markers,
-            parties: parties.into(),
+            parties,
+            applications,
             instants: Vec::new(),
             events: BTreeSet::new(),
             last_sponsors: BTreeMap::new(),
