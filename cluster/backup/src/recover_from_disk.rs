@@ -12,7 +12,7 @@ use crate::{
     restore::replay,
     trial_restore::store_options,
 };
-use config::{FormerMember, KeyFile, KnownMembers, NodeBundle, paths};
+use config::{ConfiguredRole, FormerMember, KnownMembers, NodeBundle, paths};
 use durable::DEFAULT_MODE;
 use raft::RecoveredLog;
 use registry::{RegistrarId, StampedRequest, Timestamp, engine::tables};
@@ -31,8 +31,6 @@ use upgrade::{CheckedDataDir, OverlayDisk};
 pub struct RecoveryOptions {
     /// The directory of the old node.
     pub dir: PathBuf,
-    /// The recovery key or an export, which an edge's disk needs.
-    pub keys: Option<PathBuf>,
     /// The file that describes the new cluster.
     pub config: PathBuf,
     /// Does all the work in a temporary directory, and then deletes it.
@@ -111,6 +109,13 @@ impl StoppedNode {
         }
 
         let bundle = NodeBundle::load(dir, id)?;
+        if bundle.spec.role == ConfiguredRole::Edge {
+            return Err(BackupError::Refused(format!(
+                "{} is the directory of an edge, which has only public data; recover from a voter or a standby, or use \
+                 `namingo-admin backup restore`",
+                dir.display()
+            )));
+        }
         if let Ok(reason) = config::bounded_read::read_text(&dir.join(paths::QUARANTINE_MARKER)) {
             return Err(BackupError::Refused(format!(
                 "{} can't be used for recovery: {}",
@@ -180,11 +185,11 @@ impl StoppedNode {
 /// start again.
 ///
 /// # Errors
-/// The node is running, or its files are damaged; the configuration has a mistake; a key is missing; what must be
-/// repeated is not known; the backups have later writes. In these cases, no new files are left behind.
+/// The node is an edge or is running, or its files are damaged; the configuration has a mistake; a key is missing;
+/// what must be repeated is not known; the backups have later writes. In these cases, no new files are left behind.
 pub async fn recover(options: RecoveryOptions) -> Result<(RecoveryLoss, RestoredCluster), BackupError> {
-    let RecoveryOptions { dir, keys, config, is_dry_run, skips_repetition, gives_up_writes } = options;
-    let mut disk = spawn_blocking(move || load(&dir, keys.as_deref(), &config, is_dry_run)).await??;
+    let RecoveryOptions { dir, config, is_dry_run, skips_repetition, gives_up_writes } = options;
+    let disk = spawn_blocking(move || load(&dir, &config, is_dry_run)).await??;
 
     let mut warnings = Vec::new();
     let archived = disk.backups.examine(&disk.target, disk.end, skips_repetition, &mut warnings).await?;
@@ -195,12 +200,8 @@ pub async fn recover(options: RecoveryOptions) -> Result<(RecoveryLoss, Restored
         ));
     }
 
-    let keys = match disk.key_file.take() {
-        Some(file) => disk.backups.recover_keys(file).await?,
-        None => disk.old.bundle.keys.clone().into(),
-    };
     let loss = disk.loss.clone();
-    let mut recovered = spawn_blocking(move || bootstrap(disk, &keys, archived, is_dry_run)).await??;
+    let mut recovered = spawn_blocking(move || bootstrap(disk, archived, is_dry_run)).await??;
     recovered.warnings.extend(warnings);
     Ok((loss, recovered))
 }
@@ -209,21 +210,15 @@ pub async fn recover(options: RecoveryOptions) -> Result<(RecoveryLoss, Restored
 struct LoadedDisk {
     old: StoppedNode,
     loss: RecoveryLoss,
-    key_file: Option<KeyFile>,
     backups: OldBackups,
     target: RestoreTarget,
     /// The last entry of that log.
     end: HistoryPoint,
 }
 
-fn load(dir: &Path, keys: Option<&Path>, config: &Path, is_dry_run: bool) -> Result<LoadedDisk, BackupError> {
+fn load(dir: &Path, config: &Path, is_dry_run: bool) -> Result<LoadedDisk, BackupError> {
     let old = StoppedNode::open(dir)?;
     let loss = old.loss()?;
-    if keys.is_none() && old.bundle.keys.is_empty() {
-        let reason = "is an edge and has no keys; pass the recovery key, or an export, with --keys";
-        return Err(BackupError::Refused(format!("{} {reason}", dir.display())));
-    }
-    let key_file = keys.map(KeyFile::load).transpose()?;
 
     // The marker is written last, so check that it can be before a new cluster exists.
     let marker = dir.join(paths::QUARANTINE_MARKER);
@@ -254,13 +249,12 @@ fn load(dir: &Path, keys: Option<&Path>, config: &Path, is_dry_run: bool) -> Res
     }
 
     let backups = OldBackups::of(&old.bundle, config)?;
-    Ok(LoadedDisk { old, loss, key_file, backups, target, end })
+    Ok(LoadedDisk { old, loss, backups, target, end })
 }
 
 /// `archived` is what the backups know.
 fn bootstrap(
     disk: LoadedDisk,
-    keys: &AvailableKeys,
     archived: Predecessor,
     is_dry_run: bool,
 ) -> Result<RestoredCluster, BackupError> {
@@ -271,7 +265,8 @@ fn bootstrap(
     let highest = ids.fold(archived.highest, u64::max);
     let reason = format!("recovered from {}", dir.display());
     let predecessor = Predecessor { highest, members, has_current_addresses: true, reason, ..archived };
-    let bootstrapped = target.bootstrap(keys, predecessor)?;
+    let keys = AvailableKeys::from(old.bundle.keys.clone());
+    let bootstrapped = target.bootstrap(&keys, predecessor)?;
 
     if !is_dry_run {
         let reason = format!("its data was recovered into cluster {}\n", bootstrapped.cluster.cluster_id);

@@ -2,13 +2,13 @@
 //! like a restore to an earlier moment: it must repeat what they took away, and skip their invoice numbers.
 
 use crate::{
-    AvailableKeys, BackupCatalog, BackupError, BackupLocation, ClusterMarker, HistoryPoint, RestoreOptions,
+    BackupCatalog, BackupError, BackupLocation, ClusterMarker, HistoryPoint, RestoreOptions,
     bootstrap_new_cluster::{Predecessor, RestoreTarget},
     fresh_identifiers,
     history::{History, Survey},
     restore,
 };
-use config::{ClusterFile, KeyFile, NodeBundle, paths};
+use config::{ClusterFile, NodeBundle, paths};
 use registry::view::state_time;
 use std::path::Path;
 
@@ -64,19 +64,6 @@ impl OldBackups {
              `restore-hold status`."
         ));
         Ok(Predecessor::default())
-    }
-
-    /// The keys that a file gives. If the backups are lost, its own may do.
-    ///
-    /// # Errors
-    /// The backups are there, but their keys can't be read.
-    pub(crate) async fn recover_keys(&self, file: KeyFile) -> Result<AvailableKeys, BackupError> {
-        for name in &self.names {
-            if let Ok(location) = self.open(name).await {
-                return AvailableKeys::recover(file, &location).await;
-            }
-        }
-        Ok(file.keys.into())
     }
 
     /// `None` if the cluster had no backups.

@@ -183,7 +183,6 @@ fn lose_the_majority_and_recover(deployment: &mut Deployment) -> Vec<String> {
     for (options, reason) in [
         ("--config cluster.toml", "exists already"),
         ("--config no-voter.toml", "not 0 (without [node.2], which the cluster had removed)"),
-        ("--config 'my new.toml' --keys absent.keys", "absent.keys"),
     ] {
         let output = deployment.fail(&format!("{recover} {options}"));
         assert!(output.contains(reason), "{output}");

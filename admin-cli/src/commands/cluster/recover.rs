@@ -16,15 +16,12 @@ use std::path::PathBuf;
 
 #[derive(Debug, Args)]
 pub struct RecoverArgs {
-    /// The directory of the surviving node, for example data/cluster/node-1
+    /// The directory of a surviving voter or standby, for example data/cluster/node-1
     #[arg(long, value_name = "DIR")]
     from: PathBuf,
     /// The file of the new cluster: like cluster.toml, with another data_dir
     #[arg(long, value_name = "FILE")]
     config: PathBuf,
-    /// The recovery key, or what `keys export` wrote, if the directory is that of an edge
-    #[arg(long, value_name = "FILE")]
-    keys: Option<PathBuf>,
     /// Don't repeat the revocations, holds and erasures that the backups have after this disk. Then the backups need
     /// not be readable
     #[arg(long)]
@@ -63,7 +60,7 @@ struct UncertainCommandReport {
 impl RecoverArgs {
     pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
         target.note_other_config(&self.config);
-        let RecoverArgs { from, config, keys, no_repeat, force, yes } = self;
+        let RecoverArgs { from, config, no_repeat, force, yes } = self;
         // The recovery itself reports a mistake in the file.
         if let Ok(file) = ClusterFile::load(&config) {
             file.install_http_proxy();
@@ -71,7 +68,6 @@ impl RecoverArgs {
 
         let options = RecoveryOptions {
             dir: from.clone(),
-            keys: keys.clone(),
             config: config.clone(),
             is_dry_run: !yes,
             skips_repetition: no_repeat,
@@ -86,11 +82,9 @@ impl RecoverArgs {
         let report = loss_report(&loss, &bootstrapped);
         let archived = report.lost.as_ref().map(RestoreLossReport::text).unwrap_or_default();
         let no_repeat = if no_repeat { " --no-repeat" } else { "" };
-        let keys = keys.map(|file| format!(" --keys {}", quote(file))).unwrap_or_default();
         let from = quote(from);
         let config = quote(config);
-        let command =
-            format!("namingo-admin cluster recover --from {from} --config {config}{keys}{no_repeat}");
+        let command = format!("namingo-admin cluster recover --from {from} --config {config}{no_repeat}");
         let more = if bootstrapped.loss.as_ref().is_some_and(TakenBack::has_writes) {
             format!(
                 "Nothing is changed yet. `backup restore` would keep those writes. To give them up:\n  {command} --force --yes"
