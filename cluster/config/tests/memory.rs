@@ -29,8 +29,8 @@ fn without_the_key_or_with_enough_memory_the_settings_of_the_file_apply() {
 
 #[test]
 fn the_parts_fit_the_figure_and_use_it() {
-    for role in [EDGE, VOTER] {
-        for memory_mib in (256..3800).step_by(37) {
+    for (role, range) in [(EDGE, 128..2600), (VOTER, 256..3800)] {
+        for memory_mib in range.step_by(37) {
             let file = parse(&format!("{role}\nmemory_mib = {memory_mib}")).unwrap();
             let needed = file.memory_needed_mib(2);
             assert!((memory_mib - 2..=memory_mib).contains(&needed), "{needed} of {memory_mib}");
@@ -47,6 +47,15 @@ fn an_edge_of_512_mib_has_fingerprints_for_five_million_names() {
 }
 
 #[test]
+fn an_edge_of_128_mib_has_fingerprints_for_half_a_million_names() {
+    let budget = parse(&format!("{EDGE}\nmemory_mib = 128")).unwrap().memory_budget(2);
+    assert!(budget.fingerprints > 500_000 * 9 && budget.limits.rdap.connections > 100, "{budget:?}");
+
+    let error = parse(&format!("{VOTER}\nmemory_mib = 128")).unwrap_err().to_string();
+    assert!(error.contains("256"), "{error}");
+}
+
+#[test]
 fn a_low_limit_for_one_client_stays() {
     let file = parse(&format!("{VOTER}\nmemory_mib = 256\n[limits.epp]\nconnections_per_source = 10"));
     assert_eq!(file.unwrap().memory_budget(2).limits.epp.service.connections_per_source, 10);
@@ -55,10 +64,10 @@ fn a_low_limit_for_one_client_stays() {
 #[test]
 fn only_a_machine_that_is_too_small_gets_a_figure() {
     let file = parse(EDGE).unwrap();
-    let figures = [8192, 1024, 200].map(|machine_mib| file.memory_mib_for(2, machine_mib));
-    assert_eq!(figures, [None, Some(768), Some(256)]);
+    let figures = [8192, 1024, 100].map(|machine_mib| file.memory_mib_for(2, machine_mib));
+    assert_eq!(figures, [None, Some(768), Some(128)]);
     assert_eq!(parse(&format!("{EDGE}\nmemory_mib = 900")).unwrap().memory_mib_for(2, 1024), None);
 
     let error = parse(&format!("{EDGE}\nmemory_mib = 100")).unwrap_err().to_string();
-    assert!(error.contains("node.2.memory_mib") && error.contains("256"), "{error}");
+    assert!(error.contains("node.2.memory_mib") && error.contains("128"), "{error}");
 }

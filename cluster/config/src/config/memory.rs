@@ -3,29 +3,56 @@
 use super::{
     file::{ClusterFile, NodeSection},
     limits::LimitsConfig,
+    role::ConfiguredRole,
 };
 use std::ops::RangeInclusive;
 
-/// The values of `memory_mib`.
-pub(crate) const MEMORY_MIB: RangeInclusive<u32> = 256..=1 << 20;
-
 const MIB: u64 = 1 << 20;
-/// What no setting limits: the program, its threads, shared hosts and contacts, and the jobs' own buffers.
-const BASE_BYTES: u64 = 128 * MIB;
-const MEMTABLE_BYTES: u64 = 128 * MIB;
 /// The active memtable, the one that is flushed, the flush's sorted copy, and one that a long reader keeps.
 const MEMTABLES: u64 = 4;
-const LOG_BYTES: u64 = 64 * MIB;
-const ROW_CACHE_BYTES: u64 = 16 * MIB;
 /// The tables whose row caches can fill up.
 const ROW_CACHES: u64 = 5;
-const OUTCOMES_BYTES: u64 = 512 * MIB;
 /// With TLS and full buffers.
 const CONNECTION_BYTES: u64 = 46 << 10;
 /// A client's limit shrinks with the service's, but not below this: a registrar needs several sessions.
 const PER_SOURCE_MIN: u32 = 16;
 /// The page cache shrinks first, down to this fraction of the memory. The operating system caches the file too.
 const PAGE_CACHE_DIVISOR: u64 = 16;
+
+/// What a node takes by its role, in bytes. [`MemoryBudget`] explains most of them.
+struct Sizes {
+    /// What no setting limits: the program, its threads, shared hosts and contacts, and the jobs' own buffers.
+    base: u64,
+    memtable: u64,
+    log: u64,
+    row_cache: u64,
+    outcomes: u64,
+}
+
+impl Sizes {
+    const WHOLE_STATE: Sizes = Sizes {
+        base: 128 * MIB,
+        memtable: 128 * MIB,
+        log: 64 * MIB,
+        row_cache: 16 * MIB,
+        outcomes: 512 * MIB,
+    };
+    /// An edge gets a few short rows for a write. It runs no rule, and never leads.
+    const PUBLIC_STATE: Sizes =
+        Sizes { base: 64 * MIB, memtable: 8 * MIB, log: 8 * MIB, row_cache: MIB, outcomes: 0 };
+
+    fn of(role: ConfiguredRole) -> Sizes {
+        match role {
+            ConfiguredRole::Voter | ConfiguredRole::Standby => Sizes::WHOLE_STATE,
+            ConfiguredRole::Edge => Sizes::PUBLIC_STATE,
+        }
+    }
+}
+
+/// The values of `memory_mib`. The lowest leaves as much to divide as the base takes.
+pub(crate) fn memory_mib_range(role: ConfiguredRole) -> RangeInclusive<u32> {
+    (2 * Sizes::of(role).base / MIB) as u32..=1 << 20
+}
 
 /// The limits of one node. Sizes are in bytes.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -48,12 +75,13 @@ pub struct MemoryBudget {
 impl ClusterFile {
     /// The limits of a node: those of this file, lowered until they fit its `memory_mib`.
     pub fn memory_budget(&self, node: u64) -> MemoryBudget {
-        let configured = self.configured_budget();
+        let sizes = Sizes::of(self.role_of(node));
+        let configured = self.configured_budget(&sizes);
         let Some(section) = self.nodes.get(&node) else { return configured };
         let Some(memory_mib) = section.placement.memory_mib else { return configured };
 
         let memory = u64::from(memory_mib) * MIB;
-        let available = memory.saturating_sub(BASE_BYTES);
+        let available = memory.saturating_sub(sizes.base);
         let others = configured.bytes_without_page_cache(section);
         let page_cache = (available.saturating_sub(others) / 2).max(memory / PAGE_CACHE_DIVISOR);
         let page_cache = page_cache.min(configured.page_cache);
@@ -66,7 +94,7 @@ impl ClusterFile {
     pub fn memory_needed_mib(&self, node: u64) -> u64 {
         let budget = self.memory_budget(node);
         let others = self.nodes.get(&node).map_or(0, |section| budget.bytes_without_page_cache(section));
-        (BASE_BYTES + 2 * budget.page_cache + others).div_ceil(MIB)
+        (Sizes::of(self.role_of(node)).base + 2 * budget.page_cache + others).div_ceil(MIB)
     }
 
     /// The `memory_mib` that a node needs on a machine of this size, or `None` if it fits already. A quarter is left for
@@ -76,17 +104,23 @@ impl ClusterFile {
             return None;
         }
         let share = u32::try_from(machine_mib / 4 * 3).unwrap_or(u32::MAX);
-        Some(share.clamp(*MEMORY_MIB.start(), *MEMORY_MIB.end()))
+        let range = memory_mib_range(self.role_of(node));
+        Some(share.clamp(*range.start(), *range.end()))
     }
 
-    fn configured_budget(&self) -> MemoryBudget {
+    /// A node that the file lacks counts as a voter.
+    fn role_of(&self, node: u64) -> ConfiguredRole {
+        self.nodes.get(&node).map_or(ConfiguredRole::Voter, |section| section.role)
+    }
+
+    fn configured_budget(&self, sizes: &Sizes) -> MemoryBudget {
         MemoryBudget {
             page_cache: u64::from(self.state_cache_mib) * MIB,
-            memtable: MEMTABLE_BYTES,
+            memtable: sizes.memtable,
             fingerprints: u64::from(self.das_memory_mib) * MIB,
-            log: LOG_BYTES,
-            row_cache: ROW_CACHE_BYTES,
-            outcomes: OUTCOMES_BYTES,
+            log: sizes.log,
+            row_cache: sizes.row_cache,
+            outcomes: sizes.outcomes,
             limits: self.limits.clone(),
         }
     }

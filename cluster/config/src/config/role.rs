@@ -13,7 +13,7 @@ words! {
         Voter = "voter",
         /// Has all data and runs every service, but does not vote. Can be promoted to voter.
         Standby = "standby",
-        /// Answers public queries from its own disk. Has no sealing keys and no EPP.
+        /// Answers public queries from its own disk. Has only public data, no sealing keys and no EPP.
         Edge = "edge",
     }
     impl FromStr: ParseChoiceError = |_| ParseChoiceError::Role;

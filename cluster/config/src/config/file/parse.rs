@@ -222,8 +222,9 @@ fn nodes(root: &Section<'_>) -> Result<BTreeMap<u64, NodeSection>, ConfigError> 
 }
 
 fn node(section: &Section<'_>) -> Result<NodeSection, ConfigError> {
+    let role = section.required("role", section.parsed("role")?)?;
     let mut node = NodeSection {
-        role: section.required("role", section.parsed("role")?)?,
+        role,
         addresses: NodeAddresses {
             raft: section.required("raft", section.node_address("raft")?)?,
             admin: section.required("admin", section.node_address("admin")?)?,
@@ -244,7 +245,7 @@ fn node(section: &Section<'_>) -> Result<NodeSection, ConfigError> {
             label: section.optional_text("label")?.map(str::to_owned),
             prefer_leader: section.flag("prefer_leader")?.unwrap_or(false),
             behind_nat: section.flag("behind_nat")?.unwrap_or(false),
-            memory_mib: section.integer_in("memory_mib", &crate::config::memory::MEMORY_MIB)?,
+            memory_mib: section.integer_in("memory_mib", &crate::config::memory::memory_mib_range(role))?,
             simulated_delay_ms: section.integer_in("simulated_delay_ms", &(1..=600))?,
         },
     };
