@@ -210,7 +210,7 @@ enum Command {
     Tmch(commands::clearinghouse::TmchCommand),
     /// List stored values that are beyond the limits of EPP and escrow.
     ///
-    /// Earlier versions accepted them. This reads every object; ask a voter or a standby, because an edge has no keys.
+    /// Earlier versions accepted them. This reads every object.
     #[command(after_long_help = "Example:\n  namingo-admin invalid-values")]
     InvalidValues(output::list::ListOptions),
     /// The commands that registrars sent over EPP and the API: when each arrived, and its result.

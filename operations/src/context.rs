@@ -5,6 +5,7 @@ use crate::{
     api_error::superseded,
     approval_request, can_await_approval,
     dry_run::{DryRunLog, overrides::ReplyNotices},
+    edge,
     operation::with_valid_reason,
 };
 use registry::{
@@ -58,6 +59,10 @@ impl Context {
         services: Arc<Services>,
         caller: Arc<dyn Principal>,
     ) -> Result<Context, ApiError> {
+        if services.control.is_edge() && caller.credential().is_some() {
+            return Err(edge::unknown_user());
+        }
+
         let backend = &services.backend;
         let known = caller.authenticate(&backend.view(Freshness::Local).await?, backend.now());
         let user = match known {

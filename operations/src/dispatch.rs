@@ -6,6 +6,7 @@ use crate::{
     auth::guarded_stream::while_authorized,
     catalog::ROUTES,
     dry_run::{DRY_RUN_PREFIX, DryRunLog, has_dry_run},
+    edge,
     operation::MutationReply,
 };
 use registry::{
@@ -95,6 +96,10 @@ pub async fn dispatch(context: Context, name: &str, body: &[u8]) -> Result<Opera
         let message = format!("there is no operation {ROUTE_PREFIX}{name}");
         return Err(ApiError::bad_request(ApiError::NO_SUCH_OPERATION, message));
     };
+    if context.services().control.is_edge() {
+        // With its prefix, because a dry run needs the whole state.
+        edge::ensure_served(name)?;
+    }
     let context = context.authorize(route.permissions).await?;
     ensure_served(&context, route).await?;
     if previewed.is_none() {

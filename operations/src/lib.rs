@@ -22,6 +22,7 @@ mod doctor;
 mod domain;
 mod dry_run;
 mod duties;
+mod edge;
 mod host;
 pub(crate) mod integrity;
 mod launch;

@@ -71,6 +71,11 @@ pub struct EppEndpoint {
 /// background jobs, as tests run it.
 #[async_trait]
 pub trait NodeControl: Send + Sync {
+    /// Whether this node is an edge, whose state has only public rows.
+    fn is_edge(&self) -> bool {
+        false
+    }
+
     /// The cluster's present state, as this node sees it.
     async fn cluster_status(&self) -> ClusterStatus;
 

@@ -133,7 +133,6 @@ async fn count_command(backend: &impl Backend, command: &Command, by: &Actor) {
 pub struct Services {
     pub backend: Box<dyn DynBackend>,
     pub control: Arc<dyn NodeControl>,
-    /// Empty on an edge, which therefore can't set passwords.
     pub keys: Arc<Keys>,
     /// The repository's name. Sealed records are bound to it.
     pub repository: String,

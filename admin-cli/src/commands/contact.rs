@@ -32,8 +32,6 @@ pub enum ContactCommand {
     #[command(after_long_help = "Example:\n  namingo-admin contact list --registrar alpha")]
     List(ListArgs<ListContacts>),
     /// Read a contact: personal data. The journal keeps who read it, and why.
-    ///
-    /// Ask a voter or a standby: an edge has no keys.
     #[command(after_long_help = "Example:\n  \
         namingo-admin contact show sh8013 --reason \"request of the police, 33/27\"")]
     Show(AsOfArgs<RevealContact>),

@@ -19,8 +19,6 @@ use serde_json::json;
 #[derive(Debug, Subcommand)]
 pub enum PrivacyCommand {
     /// Answer a data subject's request: show everything about a person, and erase what may be erased.
-    ///
-    /// Ask a voter or a standby: an edge has no keys.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin privacy request ada@example.com --reason \"ticket 916\"\n  \
         namingo-admin privacy request ada@example.com --reason \"ticket 916\" --erase")]

@@ -6,7 +6,7 @@
 
 use super::Fleet;
 use futures_util::future::join_all;
-use operations::{ApiError, ApiErrorKind, MemberStatus, TraceEvent, TracePrecision, TraceStep, WriteTrace};
+use operations::{ApiError, MemberStatus, TraceEvent, TracePrecision, TraceStep, WriteTrace};
 use raft::CheckpointStep;
 use registry::{Actor, Backend, Command, Outcome, Reply, SvTrid, Unavailable};
 use serde::{Deserialize, Serialize};
@@ -44,10 +44,6 @@ struct Observation {
 
 impl Fleet {
     pub async fn trace_write(&self, svtrid: SvTrid) -> Result<WriteTrace, ApiError> {
-        if !self.section().role.holds_keys() {
-            let message = "an edge takes no writes; choose a voter or a standby with --node or --endpoint";
-            return Err(ApiError::new(ApiErrorKind::Refused, "no_trace", message));
-        }
         // This also opens the connections, and measures their round trips.
         let status = self.cluster_status(&[]).await;
 

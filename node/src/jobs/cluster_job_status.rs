@@ -28,6 +28,11 @@ fn active_jobs(job_registry: &JobRegistry) -> Vec<JobStatus> {
     job_registry.status().into_iter().filter(|job| job.active).collect()
 }
 
+/// The active jobs of this node alone.
+pub fn own_jobs(node: u64, job_registry: &JobRegistry) -> Vec<JobView> {
+    active_jobs(job_registry).into_iter().map(|job| job_view(node, job)).collect()
+}
+
 /// The active jobs of all members, and the members that did not report them.
 pub async fn cluster_jobs(
     cluster: &RaftNode,

@@ -57,12 +57,12 @@ impl PasswordHasher {
     }
 }
 
-/// The error on a node without keys.
+/// The error on a node that lacks a key.
 pub(crate) fn no_keys() -> ApiError {
     ApiError::new(
         ApiErrorKind::Unavailable,
         "no_keys",
-        "this node is an edge and holds no keys; ask a voter or a standby",
+        "this node lacks an encryption key that it needs; `namingo-admin keys list` shows which",
     )
 }
 

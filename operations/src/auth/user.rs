@@ -257,7 +257,7 @@ pub struct UserView {
     /// When the user last signed in to the control panel. The security log has the uses of the admin API.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_sign_in: Option<DateTime>,
-    /// The confirmed e-mail address. An edge can't read it.
+    /// The confirmed e-mail address.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub email: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -20,7 +20,12 @@ pub struct ShowJobs {}
 
 impl Query for ShowJobs {
     async fn run(self, context: &Context) -> Result<JobsStatus, ApiError> {
-        let (jobs, unreachable_nodes) = context.services().control.jobs(&[]).await;
+        let control = &context.services().control;
+        let (jobs, unreachable_nodes) = control.jobs(&[]).await;
+        if control.is_edge() {
+            return Ok(JobsStatus { jobs, is_from_edge: true, ..JobsStatus::default() });
+        }
+
         // The jobs' errors matter most when the cluster doesn't work.
         let view = match context.view().await {
             Ok(view) => view,
@@ -31,12 +36,20 @@ impl Query for ShowJobs {
         let next = |is_credit: bool| held_since.is_some().then(|| next_number(&view, is_credit)).transpose();
         let next_invoice = next(false)?;
         let next_credit_note = next(true)?;
-        Ok(JobsStatus { held_since, next_invoice, next_credit_note, zones, jobs, unreachable_nodes })
+        Ok(JobsStatus {
+            held_since,
+            next_invoice,
+            next_credit_note,
+            zones,
+            jobs,
+            unreachable_nodes,
+            is_from_edge: false,
+        })
     }
 }
 
 /// Whether outgoing effects are held back, and how the background jobs do.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct JobsStatus {
     /// Since when they are held back; absent if they are not.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -55,6 +68,9 @@ pub struct JobsStatus {
     /// Nodes that did not answer, or whose version doesn't report its jobs.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unreachable_nodes: Vec<u64>,
+    /// Whether an edge has answered. It knows only its own jobs, and neither the hold nor the zones.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_from_edge: bool,
 }
 
 /// A background job on one node, since that node started.

@@ -5,17 +5,11 @@ use super::{
     budget_checks, cluster_checks, data_checks, dns_checks, finding::NEED_ALL_REPORTS, growth_checks,
     icann_checks, own_names, peer_checks, service_checks, user_checks,
 };
-use crate::{
-    ApiError, ClusterStatus, Context, DateTime, Query, Services, auth::password_hasher::no_keys,
-    context::scan,
-};
+use crate::{ApiError, ClusterStatus, Context, DateTime, Query, Services, context::scan};
 use registry::{
     Actor, Command, Freshness,
     audit::history::Author,
-    cluster::{
-        accepted_findings::{self, AcceptedFinding, FindingAccept},
-        node::NodeRole,
-    },
+    cluster::accepted_findings::{self, AcceptedFinding, FindingAccept},
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -40,7 +34,7 @@ impl Query for RunDoctor {
 /// Runs all checks. `is_requested`: a user waits for the result.
 ///
 /// # Errors
-/// This node is an edge, or can't read its state.
+/// This node can't read its state.
 pub async fn run_doctor(services: &Services, is_requested: bool) -> Result<DoctorReport, ApiError> {
     let _only_run = services.doctor_run.lock().await;
     let (report, changed) = run_checks(services, is_requested).await?;
@@ -63,9 +57,6 @@ pub(super) async fn run_checks(
     is_requested: bool,
 ) -> Result<(DoctorReport, Vec<String>), ApiError> {
     let cluster = services.control.cluster_status().await;
-    if cluster.members.iter().any(|member| member.id == cluster.node && member.role == NodeRole::Edge) {
-        return Err(no_keys());
-    }
 
     // These are read first, so that an observation ends no acceptance that is newer than itself.
     let view = newest_view(services, &cluster).await?;

@@ -1,8 +1,9 @@
 //! Tests permissions in the operator's API, and approval by a second user.
 
-use crate::support::{Certificates, Node};
+use crate::support::{Certificates, Node, two_nodes};
 use admin::{CallError, Client};
 use config::TlsCredentials;
+use fake_node::FakeNode;
 use operations::{ApiErrorKind, Operation};
 use registry::{
     Actor, Command, Outcome, SvTrid,
@@ -35,6 +36,24 @@ async fn node_with_user(role: Role) -> (Node, Client, SocketAddr, TlsCredentials
     node.add_user("eve", role, &own);
     let client = Client::https(&format!("https://{address}"), &own).unwrap();
     (node, client, address, own)
+}
+
+#[tokio::test]
+async fn an_edge_serves_only_its_owner_and_nothing_of_the_registry() {
+    let node = Node::in_cluster(FakeNode { is_edge: true, ..two_nodes() }).await;
+    assert!(node.client.call(&operations::ShowClusterStatus {}).await.is_ok());
+    assert!(node.client.call(&operations::ShowJobs {}).await.unwrap().is_from_edge);
+    let refused = api_error::<operations::ListTlds>(&node.client, json!({})).await;
+    assert_eq!((refused.kind, refused.reason.as_str()), (ApiErrorKind::Refused, "not_at_edge"));
+
+    let cluster = Certificates::new();
+    let address = cluster.serve(&node).await;
+    let own = cluster.issue("eve");
+    node.add_user("eve", Role::Administrator, &own);
+    let eve = Client::https(&format!("https://{address}"), &own).unwrap();
+    let refused = api_error::<operations::ShowClusterStatus>(&eve, json!({})).await;
+    assert_eq!((refused.kind, refused.reason.as_str()), (ApiErrorKind::Forbidden, "not_at_edge"));
+    assert!(refused.message.contains("ask a voter"), "{}", refused.message);
 }
 
 #[tokio::test]

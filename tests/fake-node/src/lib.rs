@@ -46,6 +46,7 @@ pub struct FakeNode {
     pub load: operations::ClusterLoad,
     /// A node without any serves no zones.
     pub secondaries: Vec<SecondaryView>,
+    pub is_edge: bool,
 }
 
 /// The fingerprint of the secret that is generated for an epoch.
@@ -88,6 +89,10 @@ impl FakeNode {
 
 #[async_trait]
 impl NodeControl for FakeNode {
+    fn is_edge(&self) -> bool {
+        self.is_edge
+    }
+
     async fn cluster_status(&self) -> ClusterStatus {
         self.status.clone().expect("this test must not see the cluster")
     }
@@ -127,8 +132,9 @@ impl NodeControl for FakeNode {
     async fn digest(&self, recompute: bool) -> Result<DigestReport, Unavailable> {
         let digest = Some(self.digest.clone().ok_or(Unavailable::NoLeader)?);
         let remark = recompute.then(|| "recomputed: equal".to_owned());
-        let members = vec![MemberDigest { id: 1, digest: digest.clone(), differs: false, remark }];
-        Ok(DigestReport { index: 7, majority: digest, members })
+        let members =
+            vec![MemberDigest { id: 1, digest: digest.clone(), is_public: false, differs: false, remark }];
+        Ok(DigestReport { index: 7, majority: digest, public: None, members })
     }
 
     async fn accept_clock(&self) -> Result<String, ControlError> {

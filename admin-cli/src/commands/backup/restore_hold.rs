@@ -66,6 +66,10 @@ pub fn render(status: &JobsStatus) -> String {
             "held since the restore ({since}): no zone is published, no mail is sent and no backup is made. \
              `namingo-admin restore-hold resume` releases them; never run that on a staging copy"
         )),
+        None if status.is_from_edge => {
+            "an edge knows only its own jobs, and not whether anything is held; ask a voter or a standby"
+                .to_owned()
+        }
         None => "nothing is held".to_owned(),
     }
 }

@@ -46,7 +46,7 @@ fn render_jobs(status: &JobsStatus) -> String {
         text += &format!("\n{}", columns(["NODE", "JOB", "STATE", "LAST SUCCESS", "LAST ERROR"], &rows));
     }
     for node in &status.unreachable_nodes {
-        text += &format!("node {node} did not report its jobs: it is down, or you asked an edge\n");
+        text += &format!("node {node} did not report its jobs\n");
     }
     text
 }
