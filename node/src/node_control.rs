@@ -1,8 +1,13 @@
 //! Gives the operations access to consensus and the node's jobs.
 
 use crate::{
-    backups::BackupService, command_log_search, consensus::RaftNode, drills::DrillRunner, jobs::Elections,
-    keys::KeyRing, metrics::NodeMetrics,
+    backups::BackupService,
+    command_log_search,
+    consensus::RaftNode,
+    drills::DrillRunner,
+    jobs::{Elections, cluster_job_status},
+    keys::KeyRing,
+    metrics::NodeMetrics,
 };
 use async_trait::async_trait;
 use command_log::{CommandLog, CommandPage, CommandSearch};
@@ -11,7 +16,7 @@ use operations::{
     BackupStatus, ClusterMembership, ClusterStatus, ControlError, DigestReport, DrillKind, DrillReport,
     ElectionRecord, MemberDigest, NodeControl, NodeKeys, SecondaryView, UnusableClock,
 };
-use raft::{DigestReply, RaftStatus};
+use raft::{DigestComparison, DigestReply, RaftStatus};
 use registry::zone::{Finding, ScanTarget, SigningStatus};
 use registry::{
     DomainName, SvTridGenerator, Unavailable,
@@ -51,6 +56,10 @@ pub struct NodeController {
 
 #[async_trait]
 impl NodeControl for NodeController {
+    fn is_edge(&self) -> bool {
+        self.file.nodes[&self.cluster.id()].role == config::ConfiguredRole::Edge
+    }
+
     async fn cluster_status(&self) -> ClusterStatus {
         self.fleet.cluster_status(&[]).await
     }
@@ -94,12 +103,11 @@ impl NodeControl for NodeController {
     async fn digest(&self, recompute: bool) -> Result<DigestReport, Unavailable> {
         let found = self.cluster.compare_digests(self.svtrids.next(), recompute).await?;
         self.metrics.set_differing_nodes(found.differing().len());
-        let quarantined = found.to_quarantine();
-        let members =
-            found.members.iter().map(|(id, reply)| member_digest(*id, reply, quarantined.contains(id)));
+        let members = found.members.iter().map(|(id, reply)| member_digest(&found, *id, reply));
         Ok(DigestReport {
             index: found.index,
             majority: found.majority.map(to_hex),
+            public: found.public.as_ref().map(|public| to_hex(public.digest)),
             members: members.collect(),
         })
     }
@@ -160,7 +168,10 @@ impl NodeControl for NodeController {
     }
 
     async fn jobs(&self, silent: &[u64]) -> (Vec<operations::JobView>, Vec<u64>) {
-        crate::jobs::cluster_job_status::cluster_jobs(&self.cluster, &self.job_registry, silent).await
+        if self.is_edge() {
+            return (cluster_job_status::own_jobs(self.cluster.id(), &self.job_registry), Vec::new());
+        }
+        cluster_job_status::cluster_jobs(&self.cluster, &self.job_registry, silent).await
     }
 
     async fn command_log(&self, search: CommandSearch) -> CommandPage {
@@ -324,9 +335,9 @@ impl NodeControl for NodeController {
 }
 
 fn member_digest(
+    comparison: &DigestComparison,
     id: u64,
     reply: &Result<DigestReply, raft::network::PeerCallError>,
-    differs: bool,
 ) -> MemberDigest {
     let (digest, remark) = match reply {
         Err(error) => (None, Some(error.to_string())),
@@ -340,7 +351,9 @@ fn member_digest(
             (*recorded, remark)
         }
     };
-    MemberDigest { id, digest: digest.map(to_hex), differs, remark }
+    let is_public = comparison.public_digest_of(id).is_some();
+    let differs = comparison.to_quarantine().contains(&id);
+    MemberDigest { id, digest: digest.map(to_hex), is_public, differs, remark }
 }
 
 fn to_hex(digest: u128) -> String {

@@ -98,7 +98,9 @@ fn has_equal_digest(site: &mut Site) -> Result<bool, Box<dyn Error>> {
     let report: Value = serde_json::from_reader(output).unwrap_or_default();
     let edge =
         report["members"].as_array().into_iter().flatten().find(|member| member["id"] == edge_id(site));
-    let digests = edge.and_then(|edge| edge["digest"].as_str()).zip(report["majority"].as_str());
+    // Below feature level 10, an edge has the whole state.
+    let expected = report.get("public").unwrap_or(&report["majority"]);
+    let digests = edge.and_then(|edge| edge["digest"].as_str()).zip(expected.as_str());
     let Some((found, expected)) = digests else { return Ok(false) };
     ensure_equal("the edge's digest", found, expected)?;
     Ok(true)

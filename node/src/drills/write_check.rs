@@ -6,7 +6,7 @@
 use super::{DrillError, DrillRunner, fault_requests::HistoryPosition};
 use crate::consensus::RaftNode;
 use parking_lot::Mutex;
-use raft::{HistoryHash, LoggedEntry};
+use raft::{HistoryHash, LoggedEntry, RaftRole};
 use registry::{Command, SvTrid};
 use std::{
     collections::BTreeSet,
@@ -106,6 +106,10 @@ impl DrillRunner {
     /// Checks that a node has applied the same entries as this one, up to `index` at least.
     pub(super) async fn ensure_has_writes(&self, node: u64, index: u64) -> Result<(), DrillError> {
         let theirs = self.wait_for_entry(node, index).await?;
+        // An edge has no history hash. It takes an entry only if the one before has the leader's log ID.
+        if self.cluster.status().members.get(&node).is_some_and(|member| member.role == RaftRole::Edge) {
+            return Ok(());
+        }
 
         if !self.cluster.wait_until_applied(theirs.index, PROGRESS_TIMEOUT).await {
             return Err(DrillError::NotCompared { node, index: theirs.index });

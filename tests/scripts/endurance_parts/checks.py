@@ -33,9 +33,11 @@ def check_writes(cluster: Cluster, load: Load) -> None:
 
 
 def check_nodes(cluster: Cluster) -> None:
-    digests = [member.get("digest") for member in cluster.admin("cluster status --digest --recompute")["members"]]
-    check(digests[0] and digests == digests[:1] * len(cluster.nodes), f"the digests are {digests}")
-    for node in cluster.nodes:
+    report = cluster.admin("cluster status --digest --recompute")
+    digests = [member.get("digest") for member in report["members"]]
+    expected = [report.get("public" if node in cluster.edges else "majority") for node in cluster.nodes]
+    check(all(digests) and digests == expected, f"the digests are {digests}")
+    for node in cluster.full_nodes:
         say(f"data check at node {node}: {cluster.admin('data check', node)['last']}")
 
     jobs = cluster.admin("jobs status")["jobs"]

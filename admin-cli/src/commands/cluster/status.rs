@@ -52,6 +52,9 @@ fn render_digests(report: &DigestReport) -> String {
     let mut out = format!("digests after entry {}:\n\n", report.index);
     let rows: Vec<_> = report.members.iter().map(|member| digest_row(report, member)).collect();
     out.push_str(&columns(["NODE", "DIGEST", "VERDICT", "REMARK"], &rows));
+    if report.public.is_some() {
+        out.push_str("\nEdges have only the public rows, and so another digest.\n");
+    }
     if is_undecided(report) {
         out.push_str(
             "\nUNDECIDED: the digests differ, and no majority of the voters has one; no node is quarantined\n",
@@ -62,15 +65,17 @@ fn render_digests(report: &DigestReport) -> String {
 
 /// Whether members have different digests and there is no majority to show which is right.
 fn is_undecided(report: &DigestReport) -> bool {
-    let known: BTreeSet<&String> = report.members.iter().filter_map(|m| m.digest.as_ref()).collect();
+    let whole = report.members.iter().filter(|member| !member.is_public);
+    let known: BTreeSet<&String> = whole.filter_map(|member| member.digest.as_ref()).collect();
     report.majority.is_none() && known.len() > 1
 }
 
 fn digest_row(report: &DigestReport, member: &MemberDigest) -> [String; 4] {
     let verdict = match (&member.digest, member.differs) {
+        (_, true) if member.is_public => "DIFFERS, gets the public rows again",
         (_, true) => "DIFFERS, quarantined",
         (Some(_), false) if is_undecided(report) => "UNDECIDED",
-        (Some(_), false) if member.digest == report.majority => "equal",
+        (Some(_), false) if member.digest.as_deref() == report.expected(member) => "equal",
         (Some(_), false) => "no majority",
         (None, false) => "not known",
     };
@@ -251,11 +256,12 @@ mod tests {
         let member = |(id, digest, differs): &(u64, Option<&str>, bool)| MemberDigest {
             id: *id,
             digest: digest.map(Into::into),
+            is_public: false,
             differs: *differs,
             remark: None,
         };
         let members = digests.iter().map(member).collect();
-        DigestReport { index: 7, majority: majority.map(Into::into), members }
+        DigestReport { index: 7, majority: majority.map(Into::into), public: None, members }
     }
 
     fn verdicts(report: &DigestReport) -> Vec<String> {
@@ -295,6 +301,18 @@ mod tests {
             assert!(text.contains(part), "no {part} in\n{text}");
         }
         assert!(!text.contains("192.0.2.1"), "{text}");
+    }
+
+    #[test]
+    fn an_edge_is_compared_with_the_public_rows() {
+        let mut report =
+            report(Some("aa"), &[(1, Some("aa"), false), (2, Some("cc"), false), (3, Some("dd"), true)]);
+        report.public = Some("cc".into());
+        report.members[1..].iter_mut().for_each(|edge| edge.is_public = true);
+        assert_eq!(verdicts(&report), ["equal", "equal", "DIFFERS, gets the public rows again"]);
+
+        report.majority = None;
+        assert!(!is_undecided(&report), "an edge contradicts no voter");
     }
 
     #[test]
