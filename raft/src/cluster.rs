@@ -500,6 +500,11 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
         self.inner.handler.set(handler);
     }
 
+    /// Lets [`Self::request`] send an edge the requests with these first bytes. Only the first call counts.
+    pub fn allow_requests_to_edges(&self, kinds: &'static [u8]) {
+        self.inner.handler.edge_kinds.get_or_init(|| kinds);
+    }
+
     /// From now on, sends the state to peers that repair theirs. `svtrids` is for the checkpoint before each transfer.
     pub fn serve_repairs(&self, svtrids: Arc<registry::SvTridGenerator>) {
         self.inner.svtrids.get_or_init(|| svtrids);
@@ -515,7 +520,8 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
         request: Vec<u8>,
         limit: Duration,
     ) -> Result<Vec<u8>, AppRequestError> {
-        non_consensus_requests::send(&self.inner.node, to, request, limit).await
+        let edge_kinds = self.inner.handler.edge_kinds.get().copied().unwrap_or_default();
+        non_consensus_requests::send(&self.inner.node, edge_kinds, to, request, limit).await
     }
 
     /// Resolves when this node was removed from the cluster. Returns a message that says so.

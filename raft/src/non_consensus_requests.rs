@@ -26,6 +26,8 @@ pub enum AppRequestError {
     RequestTooLong(usize),
     #[error("a response has at most {BYTES_MAX} bytes, but this one has {0}")]
     ResponseTooLong(usize),
+    #[error("node {0} is an edge, which gets no request of this kind")]
+    NotForEdge(u64),
     #[error(transparent)]
     Call(#[from] PeerCallError),
     /// The other node or its handler refused.
@@ -53,11 +55,15 @@ pub type RequestHandler = Arc<dyn Fn(u64, RaftRole, Vec<u8>) -> HandlerReply + S
 
 /// The request handler of this node, once it is set.
 #[derive(Default)]
-pub(crate) struct Handler(OnceLock<RequestHandler>);
+pub(crate) struct Handler {
+    respond: OnceLock<RequestHandler>,
+    /// The first bytes of the requests that this node may send to an edge.
+    pub(crate) edge_kinds: OnceLock<&'static [u8]>,
+}
 
 impl fmt::Debug for Handler {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "Handler(is_set: {})", self.0.get().is_some())
+        write!(f, "Handler(is_set: {})", self.respond.get().is_some())
     }
 }
 
@@ -65,7 +71,7 @@ impl Handler {
     /// Sets the handler. Only the first call counts.
     pub(crate) fn set(&self, handler: RequestHandler) {
         // setting a second handler is a mistake of the caller
-        let _ = self.0.set(handler);
+        let _ = self.respond.set(handler);
     }
 
     pub(crate) async fn run<C: TypeConfig, N: Network>(
@@ -75,7 +81,7 @@ impl Handler {
         request: Vec<u8>,
     ) -> HandlerResult {
         let member = node.members().remove(&from).ok_or(DispatchError::NotAMember(from))?;
-        let handler = self.0.get().ok_or(DispatchError::Starting)?;
+        let handler = self.respond.get().ok_or(DispatchError::Starting)?;
         if request.len() > BYTES_MAX {
             return Err(DispatchError::TooLong.into());
         }
@@ -83,8 +89,10 @@ impl Handler {
     }
 }
 
+/// `edge_kinds` are the first bytes of the requests that an edge may get.
 pub(crate) async fn send<C: TypeConfig, N: Network>(
     node: &Node<C, N>,
+    edge_kinds: &[u8],
     to: u64,
     request: Vec<u8>,
     limit: Duration,
@@ -92,6 +100,11 @@ pub(crate) async fn send<C: TypeConfig, N: Network>(
     if request.len() > BYTES_MAX {
         return Err(AppRequestError::RequestTooLong(request.len()));
     }
+    let is_edge = node.members().get(&to).is_some_and(|member| member.role == RaftRole::Edge);
+    if is_edge && !request.first().is_some_and(|kind| edge_kinds.contains(kind)) {
+        return Err(AppRequestError::NotForEdge(to));
+    }
+
     let request = PeerRequest::Application { bytes: request };
     check_length(node.call::<Result<Vec<u8>, RemoteError>>(to, &request, limit).await??)
 }

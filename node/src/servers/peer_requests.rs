@@ -18,6 +18,18 @@ use registry::Backend;
 use std::sync::Arc;
 use zeroize::Zeroizing;
 
+/// The requests that an edge gets. None has private data, unlike a search of the command log or a sealing key.
+const REQUESTS_TO_EDGES: &[u8] = &[
+    COUNTERS_REQUEST,
+    DRILL_REQUEST,
+    JOB_STATUS_REQUEST,
+    OBSERVATION_REQUEST,
+    ORDER_REQUEST,
+    TRACE_REQUEST,
+    raft::EDGE_REQUEST,
+    raft::HEALTH_REQUEST,
+];
+
 /// Starts to answer other nodes.
 pub fn register_handler(
     jobs: &Jobs,
@@ -73,6 +85,7 @@ pub fn register_handler(
         })
     });
 
+    jobs.cluster.allow_requests_to_edges(REQUESTS_TO_EDGES);
     jobs.cluster.serve_repairs(jobs.svtrids.clone());
     jobs.cluster.set_request_handler(handler);
 }
