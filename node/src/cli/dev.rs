@@ -21,7 +21,7 @@ pub struct DevArgs {
     /// Number of voters, each in its own process: 1, 3 or 5 [default: 1]
     #[arg(long, value_name = "N", value_parser = parse_voter_count)]
     nodes: Option<u64>,
-    /// Number of edges. They serve WHOIS, RDAP and DAS, and have no keys [default: 0]
+    /// Number of edges. They serve WHOIS, RDAP and DAS, and have only public data [default: 0]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(0..=5))]
     edges: Option<u64>,
     /// Number of clusters, each with its own TLDs: 1 to 3. It implies an edge, which answers for all [default: 1]

@@ -36,15 +36,16 @@ use registry::{
     audit::history,
     auth::Tenant,
     crypto::{keys, seal::Keys},
-    domain,
+    public,
     repository::{self, Repository},
 };
 use std::{
     fs,
+    ops::Bound,
     path::{Path, PathBuf},
     time::Duration,
 };
-use storage::{StorageError, View};
+use storage::{Read, StorageError, View};
 
 /// This file is in the data directory from its creation until the history is complete.
 pub const INCOMPLETE_MARKER: &str = "history-incomplete";
@@ -86,9 +87,14 @@ pub async fn wait_until_seeded(jobs: &Jobs) {
     let has_domain = |view: View| {
         let Ok(repository) = repository::load(&view) else { return false };
         let name = domain_name(&repository.name);
+        let Ok(parsed) = DomainName::parse(&name) else { return false };
+        let first = public::domain_names(&view, Bound::Included(parsed.clone())).next();
+        if matches!(first, Some(Ok(found)) if found == parsed) {
+            return true;
+        }
         // A purged domain has only its history, and one from before histories were kept has none.
-        DomainName::parse(&name).is_ok_and(|name| matches!(domain::by_name(&view, &name), Ok(Some(_))))
-            || history::history(&view, Tenant::Registry, ObjectKind::Domain, &name, None, 1).is_ok()
+        !view.is_public()
+            && history::history(&view, Tenant::Registry, ObjectKind::Domain, &name, None, 1).is_ok()
     };
     while !jobs.cluster.view(Freshness::Local).await.is_ok_and(has_domain) {
         tokio::time::sleep(POLL_INTERVAL).await;

@@ -1,5 +1,7 @@
-//! Gives all nodes of a new registry their year of history. Node 1 plays it alone, and each node then starts from a copy
-//! of that state. Replicating it would take each node as long again, and elections on busy cores would interrupt it.
+//! Gives the voters of a new registry their year of history. Node 1 plays it alone, and each voter then starts from a copy
+//! of that state. Replicating it would take each voter as long again, and elections on busy cores would interrupt it.
+//!
+//! Edges get no copy. They join as in production, and the leader sends them the public rows.
 
 use super::{DevOptions, child_processes};
 use crate::{
@@ -20,7 +22,7 @@ use std::{
 };
 use storage::{DirDisk, Log, STATE_FILE, Store, StoreOptions};
 
-/// This directory exists until every node has its copy. No node has served anybody before that.
+/// This directory exists until every voter has its copy. No node has served anybody before that.
 const SCRATCH_DIR: &str = "new-history";
 
 fn scratch_dir(data_dir: &Path) -> PathBuf {
@@ -62,8 +64,8 @@ pub fn create(
     let state = scratch.join(STATE_FILE);
     copy(&played.join(STATE_FILE), &state).and_then(|()| fs::remove_dir_all(&played)).map_err(in_data_dir)?;
 
-    let members = members(file);
-    for bundle in &bundles {
+    let members = voters(file);
+    for bundle in bundles.iter().filter(|bundle| members.contains_key(&bundle.node)) {
         let dir = data_dir::repository_dir(bundle);
         durable::create_dir_all(&dir)
             .and_then(|()| copy(&state, &dir.join(STATE_FILE)))
@@ -77,20 +79,13 @@ pub fn create(
     fs::remove_dir_all(&scratch).and_then(|()| durable::sync_name(&scratch)).map_err(in_data_dir)
 }
 
-fn members(file: &ClusterFile) -> BTreeMap<u64, NodeInfo> {
-    let mut members = BTreeMap::new();
-    for (id, node) in &file.nodes {
-        let role = match node.role {
-            ConfiguredRole::Voter => RaftRole::Voter,
-            ConfiguredRole::Standby => RaftRole::Standby,
-            ConfiguredRole::Edge => RaftRole::Edge,
-        };
-        members.insert(
-            *id,
-            NodeInfo { role, incarnation: random_u128(), raft: node.addresses.raft.to_string() },
-        );
+fn voters(file: &ClusterFile) -> BTreeMap<u64, NodeInfo> {
+    let mut voters = BTreeMap::new();
+    for (id, node) in file.nodes.iter().filter(|(_, node)| node.role == ConfiguredRole::Voter) {
+        let raft = node.addresses.raft.to_string();
+        voters.insert(*id, NodeInfo { role: RaftRole::Voter, incarnation: random_u128(), raft });
     }
-    members
+    voters
 }
 
 fn copy(from: &Path, to: &Path) -> io::Result<()> {

@@ -96,7 +96,7 @@ fn a_trace_follows_a_write_to_every_node_and_changes_nothing() {
 
     let text = run(&["cluster", "trace"]);
     assert!(text.contains("is silent") && text.contains("The distances are simulated."), "{text}");
-    assert!(run(&["--node", "Sydney", "cluster", "trace"]).contains("an edge takes no writes"));
+    assert!(run(&["--node", "Sydney", "cluster", "trace"]).contains("this node is an edge"));
     assert!(run(&["--node", "Oslo", "status"]).contains("no node has this label"));
 }
 
