@@ -2,9 +2,11 @@
 
 use super::{DoctorCheck::Nodes, DoctorFinding};
 use crate::{ClusterStatus, NodeProblem, as_sentence};
+use registry::cluster::node::NodeRole;
 
 pub(super) fn check(cluster: &ClusterStatus) -> Vec<DoctorFinding> {
-    let mut found: Vec<DoctorFinding> = cluster.problems().into_iter().map(finding).collect();
+    let mut found: Vec<DoctorFinding> =
+        cluster.problems().into_iter().map(|it| finding(cluster, it)).collect();
 
     let drained = cluster.drained_services();
     if !drained.is_empty() {
@@ -15,7 +17,8 @@ pub(super) fn check(cluster: &ClusterStatus) -> Vec<DoctorFinding> {
     found
 }
 
-fn finding(problem: NodeProblem) -> DoctorFinding {
+fn finding(cluster: &ClusterStatus, problem: NodeProblem) -> DoctorFinding {
+    let is_edge = |node: u64| cluster.members.iter().any(|it| it.id == node && it.role == NodeRole::Edge);
     let (subject, advice) = match problem {
         NodeProblem::DiskStalled { node, .. } => {
             (format!("disk-{node}"), "Check its storage and its kernel's log. Stop no other voter meanwhile.")
@@ -37,6 +40,11 @@ fn finding(problem: NodeProblem) -> DoctorFinding {
             (format!("writes-{node}"), "Check the voters' disks and links, and the leader's log.")
         }
         NodeProblem::SteppingAside { node } => (format!("stepping-aside-{node}"), "Its log says why."),
+        NodeProblem::LogConflict { node, conflict } if conflict.out_of_service && is_edge(node) => (
+            format!("log-conflict-{node}"),
+            "An edge has only public data, so the lost writes must come from a voter, a standby or the backups. To \
+             discard its data, replace the node.",
+        ),
         NodeProblem::LogConflict { node, conflict } if conflict.out_of_service => (
             format!("log-conflict-{node}"),
             "Keep its files: they may have the only copy of acknowledged writes. To continue with its data, stop all \
@@ -66,8 +74,9 @@ mod tests {
 
     #[test]
     fn a_slow_disk_stays_the_same_warning_while_its_figure_changes() {
-        let earlier = finding(NodeProblem::DiskSlow { node: 3, sync_ms: 200 });
-        let later = finding(NodeProblem::DiskSlow { node: 3, sync_ms: 230 });
+        let cluster = ClusterStatus::default();
+        let earlier = finding(&cluster, NodeProblem::DiskSlow { node: 3, sync_ms: 200 });
+        let later = finding(&cluster, NodeProblem::DiskSlow { node: 3, sync_ms: 230 });
         assert_eq!(earlier.status, FindingStatus::Warning);
         assert_eq!(earlier.fingerprint(), later.fingerprint());
         assert!(later.step.unwrap().starts_with("A sync takes 230 ms."));

@@ -258,6 +258,7 @@ doctor-text-check-voters-disks-links = Prüfen Sie Festplatten und Verbindungen 
 doctor-text-log-says-why = Sein Log nennt den Grund.
 doctor-text-keep-files-they-may = Behalten Sie seine Dateien: Sie können die einzige Kopie bestätigter Schreibvorgänge enthalten.
 doctor-text-continue-data-stop-all = Um mit seinen Daten fortzufahren, stoppen Sie alle Knoten, und führen Sie `{ $code }` auf seinem Rechner aus.
+doctor-text-edge-has-only-public = Ein Edge hat nur öffentliche Daten, daher müssen die verlorenen Schreibvorgänge von einem Voter, einem Standby oder aus den Backups kommen.
 doctor-text-discard-data-replace-node = Um seine Daten zu verwerfen, ersetzen Sie den Knoten.
 doctor-text-voter-was-copied-or = Ein Voter wurde kopiert oder zurückgesetzt.
 doctor-text-find-machine-stop = Finden und stoppen Sie diesen Rechner.

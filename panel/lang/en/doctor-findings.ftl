@@ -259,6 +259,7 @@ doctor-text-check-voters-disks-links = Check the voters' disks and links, and th
 doctor-text-log-says-why = Its log says why.
 doctor-text-keep-files-they-may = Keep its files: they may have the only copy of acknowledged writes.
 doctor-text-continue-data-stop-all = To continue with its data, stop all nodes and run `{ $code }` on its machine.
+doctor-text-edge-has-only-public = An edge has only public data, so the lost writes must come from a voter, a standby or the backups.
 doctor-text-discard-data-replace-node = To discard its data, replace the node.
 doctor-text-voter-was-copied-or = A voter was copied or rolled back.
 doctor-text-find-machine-stop = Find that machine and stop it.

@@ -258,6 +258,7 @@ doctor-text-check-voters-disks-links = Vérifiez les disques et liaisons des vot
 doctor-text-log-says-why = Son journal en donne la raison.
 doctor-text-keep-files-they-may = Conservez ses fichiers : ils contiennent peut-être la seule copie d’écritures confirmées.
 doctor-text-continue-data-stop-all = Pour continuer avec ses données, arrêtez tous les nœuds et exécutez `{ $code }` sur sa machine.
+doctor-text-edge-has-only-public = Un nœud edge n’a que des données publiques : les écritures perdues doivent donc venir d’un votant, d’un nœud standby ou des sauvegardes.
 doctor-text-discard-data-replace-node = Pour abandonner ses données, remplacez le nœud.
 doctor-text-voter-was-copied-or = Un votant a été copié ou ramené à un état antérieur.
 doctor-text-find-machine-stop = Trouvez cette machine et arrêtez-la.

@@ -258,6 +258,7 @@ doctor-text-check-voters-disks-links = Controleer de schijven en verbindingen va
 doctor-text-log-says-why = Het log geeft de reden.
 doctor-text-keep-files-they-may = Bewaar de bestanden: ze bevatten mogelijk de enige kopie van bevestigde schrijfacties.
 doctor-text-continue-data-stop-all = Om met deze gegevens verder te gaan, stopt u alle nodes en voert u `{ $code }` uit op die machine.
+doctor-text-edge-has-only-public = Een edge heeft alleen openbare gegevens, dus de verloren schrijfacties moeten van een voter, een standby of uit de back-ups komen.
 doctor-text-discard-data-replace-node = Vervang de node om de gegevens te verwerpen.
 doctor-text-voter-was-copied-or = Een voter is gekopieerd of teruggezet.
 doctor-text-find-machine-stop = Zoek die machine en stop haar.
