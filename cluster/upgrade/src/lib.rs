@@ -20,7 +20,7 @@ use std::{
     path::{Path, PathBuf},
     sync::Arc,
 };
-use storage::{DirDisk, Log, Read, StorageError, Store, StoreOptions};
+use storage::{DirDisk, Log, LogMetaKey, Read, StorageError, Store, StoreOptions};
 use stored_raft_records::Payload;
 
 /// This file names the version that last opened the directory, so that an older one can say which is needed.
@@ -104,6 +104,11 @@ fn inspect(dir: &Path, node: u64) -> Result<PendingWork, Error> {
         return Ok(PendingWork::Migrate(Box::new(legacy::LegacyData::read(store, &log, node)?)));
     }
     ensure_known(feature_level::current(&store.view())?)?;
+    // An edge's entries have no commands. A higher level reaches it in a snapshot.
+    if log.get_meta(LogMetaKey::Public).is_some() {
+        return Ok(PendingWork::Nothing);
+    }
+
     for entry in stored_raft_records::entries::<registry::StampedRequest, String>(
         &log,
         store.view().header().index + 1,

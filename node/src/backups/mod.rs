@@ -1,8 +1,9 @@
 //! Makes the backups that `[backup]` in `cluster.toml` describes: regular copies of the whole state, and the log
 //! between them.
 //!
-//! Every node can make a backup on request. Only the leader makes them automatically, and not while the cluster is a
-//! restored copy on hold. It lists the existing backups at the location, so a new leader can continue at once.
+//! Every voter and standby can make a backup on request. Only the leader makes them automatically, and not while
+//! the cluster is a restored copy on hold. It lists the existing backups at the location, so a new leader can continue
+//! at once.
 
 mod check;
 mod deleted;
@@ -196,14 +197,8 @@ impl RunningBackup {
 }
 
 impl BackupService {
-    /// Starts the automatic backups and accepts requests for backups.
-    pub fn start(
-        tasks: &mut JoinSet<()>,
-        file: &ClusterFile,
-        bundle: &NodeBundle,
-        jobs: &Jobs,
-    ) -> Arc<BackupService> {
-        let backups = Arc::new(BackupService {
+    pub fn new(file: &ClusterFile, bundle: &NodeBundle, jobs: &Jobs) -> Arc<BackupService> {
+        Arc::new(BackupService {
             cluster: jobs.cluster.clone(),
             log: local_log::of_running(&jobs.cluster, file),
             owner: BackupOwner {
@@ -228,39 +223,29 @@ impl BackupService {
             listing: SingleTask::default(),
             rival_search: SingleTask::default(),
             started: registry::Backend::now(&jobs.cluster),
-        });
+        })
+    }
 
-        if let Some(config) = &file.backup {
-            // Writes to the service's own /tmp succeed, so no error would say this.
-            let hint = config::service_sandbox::hint(&config.to);
-            if !hint.is_empty() {
-                tracing::error!("backups in {} will be lost{hint}", config.to);
-            }
-            jobs.metrics.set_backup_interval(config.every_h);
-            let every = Duration::from_secs(config.log_every_s.into());
-            // A failed backup of the state has read much of the disk, so it is not repeated at once.
-            let slow =
-                JobSpec { retry: Duration::from_secs(10), retry_max: Duration::from_secs(120), ..SPEC };
-            tasks.spawn(backups.clone().archive_log(register_job(
-                jobs,
-                "backup-log",
-                JobSpec { every, ..SPEC },
-            )));
-            tasks.spawn(
-                backups.clone().run_full_backups(register_job(jobs, "backup-state", slow), config.every_h),
-            );
-            let delay = jobs.job_registry.scale("prune-delay", prune::PRUNE_DELAY);
-            tasks.spawn(backups.clone().prune(
-                register_job(jobs, "backup-prune", slow),
-                config.keep_days,
-                delay,
-            ));
-            let checks = register_job(jobs, "backup-check", JobSpec { every: CHECK_EVERY, ..slow });
-            let log_every = jobs.job_registry.scale("backup-check", check::LOG_EVERY);
-            tasks.spawn(backups.clone().run_checks(checks, log_every));
+    /// Starts the automatic backups.
+    pub fn start(self: &Arc<Self>, tasks: &mut JoinSet<()>, jobs: &Jobs) {
+        let Some((_, config)) = &self.config else { return };
+
+        // Writes to the service's own /tmp succeed, so no error would say this.
+        let hint = config::service_sandbox::hint(&config.to);
+        if !hint.is_empty() {
+            tracing::error!("backups in {} will be lost{hint}", config.to);
         }
-
-        backups
+        jobs.metrics.set_backup_interval(config.every_h);
+        let every = Duration::from_secs(config.log_every_s.into());
+        // A failed backup of the state has read much of the disk, so it is not repeated at once.
+        let slow = JobSpec { retry: Duration::from_secs(10), retry_max: Duration::from_secs(120), ..SPEC };
+        tasks.spawn(self.clone().archive_log(register_job(jobs, "backup-log", JobSpec { every, ..SPEC })));
+        tasks.spawn(self.clone().run_full_backups(register_job(jobs, "backup-state", slow), config.every_h));
+        let delay = jobs.job_registry.scale("prune-delay", prune::PRUNE_DELAY);
+        tasks.spawn(self.clone().prune(register_job(jobs, "backup-prune", slow), config.keep_days, delay));
+        let checks = register_job(jobs, "backup-check", JobSpec { every: CHECK_EVERY, ..slow });
+        let log_every = jobs.job_registry.scale("backup-check", check::LOG_EVERY);
+        tasks.spawn(self.clone().run_checks(checks, log_every));
     }
 
     fn is_directory(&self) -> bool {

@@ -1,7 +1,7 @@
 //! Runs the checks regularly, notifies staff of their failures, and exports the last result.
 
 use crate::{consensus::may_act_externally, jobs::Jobs, metrics::zones::encode_family};
-use config::{ClusterFile, ConfiguredRole};
+use config::ClusterFile;
 use job::JobSpec;
 use operations::{ApiError, DoctorCheck, FailureWatch, Services, last_doctor_report, run_doctor};
 use prometheus_client::{collector::Collector, encoding::DescriptorEncoder, registry::Registry};
@@ -22,19 +22,13 @@ const SPEC: JobSpec = JobSpec {
     grace: Duration::from_mins(25),
 };
 
-/// Does nothing on an edge, which may not ask other nodes.
 pub fn start(
     tasks: &mut JoinSet<()>,
     metrics: &mut Registry,
     file: &ClusterFile,
-    role: ConfiguredRole,
     jobs: &Jobs,
     services: &Arc<Services>,
 ) {
-    if !role.holds_keys() {
-        return;
-    }
-
     let has_mail_server = file.mail.is_some();
     tasks.spawn(run_checks(jobs.clone(), services.clone(), has_mail_server));
     if let Some(path) = &file.heartbeat_url_file {

@@ -120,11 +120,10 @@ impl Jobs {
         tasks.spawn(self.clone().send_reports());
         tasks.spawn(self.clone().refresh_tmch_lists());
         tasks.spawn(self.clone().send_lordn());
-        tasks.spawn(self.clone().release_midnight());
     }
 
     /// Releases the state of midnight when no deposit needs it any more. Every node does this.
-    async fn release_midnight(self) {
+    pub async fn release_midnight(self) {
         let mut job = self.job_registry.register("midnight-state", JobSpec::DEFAULT);
         let mut first_seen: Option<(Timestamp, Instant)> = None;
         loop {
@@ -134,10 +133,12 @@ impl Jobs {
                 let seen = first_seen.filter(|(at, _)| *at == midnight).unwrap_or((midnight, Instant::now()));
                 first_seen = Some(seen);
                 let view = self.cluster.store().view();
+                let makes_deposits = self.key_ring.keys().current().is_ok();
                 // the view is kept just before the batch that passes midnight is published
-                let is_needed = view.header().state_time < midnight.0
-                    || open_deposits(&view)?.iter().any(|id| id.period == midnight);
-                if !is_needed || seen.1.elapsed() > MIDNIGHT_KEPT || self.key_ring.keys().current().is_err() {
+                let is_needed = makes_deposits
+                    && (view.header().state_time < midnight.0
+                        || open_deposits(&view)?.iter().any(|id| id.period == midnight));
+                if !is_needed || seen.1.elapsed() > MIDNIGHT_KEPT {
                     self.cluster.midnight().release_of(midnight);
                 }
                 Ok::<(), StorageError>(())

@@ -56,22 +56,29 @@ impl Fleet {
             .map(|((id, node), responses)| self.member_status(*id, node, responses, &own, leader))
             .collect();
 
-        let view = self.cluster.store().view();
-        let status = ClusterStatus {
+        let mut status = ClusterStatus {
             cluster_id: self.bootstrap.cluster_id.clone(),
             cluster_name: self.bootstrap.cluster_name.clone(),
             node: own.id,
             leader: own.leader.filter(|id| has_quorum(*id, &own, &members)),
             term: own.term,
             level: own.level,
-            // The store reports a failed read itself, and the members are worth showing even then.
-            index_build: IndexBuildStatus::of(&view).unwrap_or_default(),
-            upgrade: UpgradeStatus::of(&view, &members, self.file.backup.is_some()).unwrap_or_default(),
+            index_build: None,
+            upgrade: None,
             voter_sets: self.cluster.voter_sets(leader),
             awaited: self.awaited(&own).unwrap_or_default(),
             has_simulated_distances: self.file.has_simulated_distances(),
             members,
         };
+
+        // These are in private tables, which an edge doesn't have.
+        if self.section().role.holds_keys() {
+            let view = self.cluster.store().view();
+            // The store reports a failed read itself, and the members are worth showing even then.
+            status.index_build = IndexBuildStatus::of(&view).unwrap_or_default();
+            status.upgrade =
+                UpgradeStatus::of(&view, &status.members, self.file.backup.is_some()).unwrap_or_default();
+        }
         status.assessed()
     }
 

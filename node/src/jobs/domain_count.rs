@@ -4,10 +4,7 @@
 
 use super::Jobs;
 use job::{JobProgress, JobSpec};
-use registry::{
-    DomainName,
-    engine::tables::{DOMAIN, TLD},
-};
+use registry::{DomainName, engine::tables::TLD, public};
 use std::{
     collections::BTreeMap,
     ops::Bound,
@@ -70,7 +67,7 @@ impl DomainCount {
             }
         }
         let from = self.last.take().map_or(Bound::Unbounded, Bound::Excluded);
-        for name in view.row_keys(&DOMAIN, (from, Bound::Unbounded)).take(BATCH) {
+        for name in public::domain_names(view, from).take(BATCH) {
             let name = name?;
             // A domain is one label below its TLD.
             let tld = name.as_str().split_once('.').map_or("", |(_, tld)| tld);

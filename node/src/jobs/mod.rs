@@ -1,6 +1,7 @@
 //! The background jobs of a node. Most of them work only on the leader: advancing the state's time, bootstrapping the
 //! repository, completing changes of the membership, closing months, and encrypting data again after a key rotation.
-//! Every node runs all jobs, so that any of them can lead. The crate `job` gives each its deadline and back-off.
+//! Every voter and standby runs all jobs, so that any of them can lead. An edge runs only those that keep a node going.
+//! The crate `job` gives each its deadline and back-off.
 
 mod abuse_feeds;
 mod api_token_use;
@@ -21,6 +22,7 @@ mod inbox_mail;
 mod index_build;
 mod log_purge;
 pub mod monthly_figures;
+mod old_edge_files;
 mod own_names;
 mod readiness_check;
 mod record_members;
@@ -93,8 +95,30 @@ pub struct Jobs {
 }
 
 impl Jobs {
-    /// Starts all jobs. They run until `tasks` is dropped.
-    pub fn start(
+    /// Starts the jobs that every node has. They read no private table, and run until `tasks` is dropped.
+    pub fn start_local(&self, tasks: &mut JoinSet<()>, file: &ClusterFile, bundle: &NodeBundle) {
+        let log_dir = bundle.dir.join(&bundle.manifest.repository.name);
+        let retention = log_purge::LogRetention::new(file, bundle, &self.cluster);
+
+        // On an edge, the span names the partition in the log.
+        tasks.spawn(self.clone().announce_address(file.clone()).in_current_span());
+        tasks.spawn(self.clone().check_readiness().in_current_span());
+        tasks.spawn(self.clone().scrub_state().in_current_span());
+        tasks.spawn(self.clone().log_peer_events().in_current_span());
+        tasks.spawn(self.clone().record_members(log_dir, bundle.cluster_id().to_owned()).in_current_span());
+        tasks.spawn(self.clone().count_domains().in_current_span());
+        tasks.spawn(self.clone().maintain_das_index().in_current_span());
+        tasks.spawn(self.clone().purge_log(retention).in_current_span());
+        tasks.spawn(self.clone().release_midnight().in_current_span());
+    }
+
+    /// Starts the further job of an edge.
+    pub fn start_at_edge(&self, tasks: &mut JoinSet<()>, bundle: &NodeBundle) {
+        tasks.spawn(self.clone().remove_old_edge_files(bundle.clone()).in_current_span());
+    }
+
+    /// Starts the further jobs of a voter or standby, which need the whole state.
+    pub fn start_for_registry(
         &self,
         tasks: &mut JoinSet<()>,
         file: &ClusterFile,
@@ -105,32 +129,15 @@ impl Jobs {
     ) {
         let operator = reseal_migrated_contacts::operator_certificate(bundle);
         tasks.spawn(self.clone().run_scheduler(bundle.manifest.clone(), operator, demo));
-
-        // These also work on an edge, where the span names the partition in the log.
-        tasks.spawn(self.clone().announce_address(file.clone()).in_current_span());
-        tasks.spawn(self.clone().check_readiness().in_current_span());
-        tasks.spawn(self.clone().compare_digests().in_current_span());
-        tasks.spawn(self.clone().scrub_state().in_current_span());
-        tasks.spawn(self.clone().check_data().in_current_span());
-        tasks.spawn(self.clone().log_peer_events().in_current_span());
-        let log_dir = bundle.dir.join(&bundle.manifest.repository.name);
-        tasks.spawn(self.clone().record_members(log_dir, bundle.cluster_id().to_owned()).in_current_span());
-        tasks.spawn(self.clone().count_domains().in_current_span());
-        tasks.spawn(self.clone().maintain_das_index().in_current_span());
-        tasks.spawn(
-            self.clone()
-                .purge_log(log_purge::LogRetention::new(file, bundle, &self.cluster))
-                .in_current_span(),
-        );
+        tasks.spawn(self.clone().compare_digests());
+        tasks.spawn(self.clone().check_data());
 
         tasks.spawn(self.key_ring.clone().follow(self.job_registry.clone()));
         tasks.spawn(self.clone().hand_over_keys());
         tasks.spawn(self.clone().reencrypt(bundle.manifest.clone()));
 
         tasks.spawn(self.clone().publish_zones());
-        if file.nodes[&bundle.node].role.holds_keys() {
-            tasks.spawn(self.clone().watch_signed_zones());
-        }
+        tasks.spawn(self.clone().watch_signed_zones());
         tasks.spawn(self.clone().scan_delegations());
 
         tasks.spawn(self.clone().close_months());

@@ -16,11 +16,6 @@ impl Jobs {
     /// # Errors
     /// The state can't be read.
     pub async fn reseal_migrated(&self) -> Result<(), FatalError> {
-        // An edge has no keys, and never opens a contact.
-        if self.key_ring.keys().epoch_count() == 0 {
-            return Ok(());
-        }
-
         let mut newest = ContactId::MAX;
         loop {
             let store = self.cluster.store().clone();

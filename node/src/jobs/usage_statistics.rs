@@ -1,5 +1,5 @@
-//! Collects statistics for charts. The leader counts domain events in the journal, and every node reports the commands
-//! that it served.
+//! Collects statistics for charts. The leader counts domain events in the journal, and every voter and standby reports
+//! the commands that it served.
 
 use super::{JobError, Jobs};
 use command_log::CommandLog;

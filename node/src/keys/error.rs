@@ -4,8 +4,6 @@ use storage::StorageError;
 
 #[derive(Debug, thiserror::Error)]
 pub enum KeyRingError {
-    #[error("this node is an edge and holds no keys; ask a voter or a standby")]
-    Edge,
     #[error("edges neither give nor take sealing keys")]
     ExchangeWithEdge,
     #[error("epoch {0} is in use")]

@@ -149,9 +149,7 @@ impl KeyRing {
             (*id, node_keys)
         });
         let mut all: KeysByNode = join_all(asked).await.into_iter().collect();
-        if self.holds_keys {
-            all.insert(self.bundle.node, Ok(self.key_fingerprints()));
-        }
+        all.insert(self.bundle.node, Ok(self.key_fingerprints()));
         all
     }
 }

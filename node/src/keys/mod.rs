@@ -214,15 +214,12 @@ impl KeyRing {
     /// Returns the key for the next epoch: the proposed one if this node has it, otherwise a new one.
     ///
     /// # Errors
-    /// The node is an edge, the epoch is in use, or the file can't be written.
+    /// The epoch is in use, or the file can't be written.
     pub fn generate(
         &self,
         epoch: u32,
         proposed: Option<KeyFingerprint>,
     ) -> Result<KeyFingerprint, KeyRingError> {
-        if !self.holds_keys {
-            return Err(KeyRingError::Edge);
-        }
         if let Some(known) = proposed.filter(|known| self.key_fingerprints.lock().get(&epoch) == Some(known))
         {
             return Ok(known);

@@ -1,7 +1,7 @@
 //! What a node is started with. Each step of the start reads it, and none changes it.
 
 use crate::{dev_mode::DevMode, partition_member::PartitionMember};
-use config::{ClusterFile, NodeBundle, NodeSection};
+use config::{ClusterFile, ConfiguredRole, NodeBundle, NodeSection};
 use net::Shutdown;
 use std::path::Path;
 use tokio::runtime;
@@ -23,6 +23,11 @@ impl<'a> StartContext<'a> {
     /// This node's section of the cluster's file. Loading the bundle has checked that it exists.
     pub fn section(&self) -> &'a NodeSection {
         &self.file.nodes[&self.bundle.node]
+    }
+
+    /// An edge's state has only public rows, so it runs nothing that reads the others.
+    pub fn is_edge(&self) -> bool {
+        self.section().role == ConfiguredRole::Edge
     }
 
     /// What stops a partition, instead of the signals.

@@ -37,8 +37,15 @@ impl RegisteredMetrics {
         self.node.set_certificate_expiry("authority", expiry_of(bundle.credentials.authority()));
     }
 
-    /// Adds the metrics that are read from the state and the jobs, each time that Prometheus asks.
-    pub(super) fn register_collectors(&mut self, file: &ClusterFile, jobs: &Jobs, fleet: &Arc<Fleet>) {
+    /// Adds the metrics of every node that are read each time that Prometheus asks.
+    pub(super) fn register_local_collectors(&mut self, jobs: &Jobs, fleet: &Arc<Fleet>) {
+        self.registry.register_collector(Box::new(FleetCollector(fleet.clone())));
+        self.registry.register_collector(Box::new(DefectCollector(jobs.cluster.store().clone())));
+        self.registry.register_collector(Box::new(jobs.job_registry.clone()));
+    }
+
+    /// Adds those of a voter or standby, which are read from private tables.
+    pub(super) fn register_registry_collectors(&mut self, file: &ClusterFile, jobs: &Jobs) {
         let registry = &mut self.registry;
         let store = jobs.cluster.store();
         let watch = jobs.dns_checks.secondaries.clone();
@@ -47,16 +54,13 @@ impl RegisteredMetrics {
         let has_mail_server = file.mail.is_some();
         let counters = jobs.cluster.counters().cloned().unwrap_or_default();
 
-        registry.register_collector(Box::new(FleetCollector(fleet.clone())));
         registry.register_collector(Box::new(ZoneCollector { store: store.clone(), watch }));
         registry.register_collector(Box::new(PendingCreateCollector(store.clone())));
         registry.register_collector(Box::new(RegistrarCollector { store: store.clone(), counters }));
         registry.register_collector(Box::new(MassChangeCollector(store.clone())));
         registry.register_collector(Box::new(DnssecCollector { store: store.clone(), checks }));
         registry.register_collector(Box::new(CaseCollector(store.clone())));
-        registry.register_collector(Box::new(DefectCollector(store.clone())));
         registry.register_collector(Box::new(MailCollector::new(store.clone(), has_mail_server)));
         registry.register_collector(Box::new(DutyCollector { store: store.clone(), keys }));
-        registry.register_collector(Box::new(jobs.job_registry.clone()));
     }
 }

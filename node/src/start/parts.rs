@@ -72,22 +72,21 @@ pub fn start(
     accounts: &ExternalAccounts,
     metrics: &mut RegisteredMetrics,
 ) -> Result<NodeParts, FatalError> {
-    let StartContext { file, bundle, dev_mode, .. } = *context;
+    let StartContext { file, bundle, .. } = *context;
     let ExternalAccounts { mail, stripe } = accounts;
 
     // The jobs don't wait until the node is ready. It may lead before that, and under `dev` it waits for their data.
     let command_log = open_command_log(context, cluster);
     let jobs = build_jobs(context, cluster, key_ring, &metrics.node)?;
-    jobs.start(tasks, file, bundle, dev_mode, command_log.clone(), mail.clone());
-    tasks.spawn(jobs.clone().fetch_card_payments(stripe.clone()));
-    if let Some(log) = &command_log {
-        tasks.spawn(command_log_search::watch_removals(cluster.clone(), log.clone()));
-    }
-    if dev_mode != DevMode::Off {
-        tasks.spawn(demo::seed(jobs.clone(), command_log.clone(), file.data_dir(), dev_mode.has_incident()));
+    let backups = BackupService::new(file, bundle, &jobs);
+    jobs.start_local(tasks, file, bundle);
+    if context.is_edge() {
+        jobs.start_at_edge(tasks, bundle);
+    } else {
+        start_registry_jobs(tasks, context, &jobs, accounts, command_log.as_ref());
+        backups.start(tasks, &jobs);
     }
 
-    let backups = BackupService::start(tasks, file, bundle, &jobs);
     let (drills, restarts) = DrillRunner::prepare(file, bundle, &jobs, faults.clone(), &backups)?;
     let challenges = challenge_exchange(context);
     let observer = Observer::new(file, &jobs, &backups, mail.clone(), command_log.clone(), stripe.clone());
@@ -99,22 +98,43 @@ pub fn start(
     };
     let fleet = Fleet::start(tasks, file, bundle, &jobs, &drills, query_metrics);
 
-    tasks
-        .spawn(AutomaticUpgrade { jobs: jobs.clone(), fleet: fleet.clone(), backups: backups.clone() }.run());
-
     // Now all parts exist that Prometheus, other nodes and operators ask.
-    metrics.register_collectors(file, &jobs, &fleet);
+    metrics.register_local_collectors(&jobs, &fleet);
     peer_requests::register_handler(&jobs, &drills, &challenges, &observer, &fleet);
-    let services = build_services(context, &jobs, observer, drills, fleet);
-    doctor::start(tasks, &mut metrics.registry, file, context.section().role, &jobs, &services);
+    let services = build_services(context, &jobs, observer, drills, fleet.clone());
+    if !context.is_edge() {
+        metrics.register_registry_collectors(file, &jobs);
+        doctor::start(tasks, &mut metrics.registry, file, &jobs, &services);
+        tasks.spawn(AutomaticUpgrade { jobs: jobs.clone(), fleet, backups: backups.clone() }.run());
+    }
 
     Ok(NodeParts { jobs, services, backups, challenges, command_log, restarts })
+}
+
+/// Starts the jobs of a voter or standby, apart from its backups.
+fn start_registry_jobs(
+    tasks: &mut JoinSet<()>,
+    context: &StartContext<'_>,
+    jobs: &Jobs,
+    accounts: &ExternalAccounts,
+    command_log: Option<&CommandLog>,
+) {
+    let StartContext { file, bundle, dev_mode, .. } = *context;
+
+    jobs.start_for_registry(tasks, file, bundle, dev_mode, command_log.cloned(), accounts.mail.clone());
+    tasks.spawn(jobs.clone().fetch_card_payments(accounts.stripe.clone()));
+    if let Some(log) = command_log {
+        tasks.spawn(command_log_search::watch_removals(jobs.cluster.clone(), log.clone()));
+    }
+    if dev_mode != DevMode::Off {
+        tasks.spawn(demo::seed(jobs.clone(), command_log.cloned(), file.data_dir(), dev_mode.has_incident()));
+    }
 }
 
 /// Opens the record of EPP commands. If that fails, the node serves without it.
 fn open_command_log(context: &StartContext<'_>, cluster: &RaftNode) -> Option<CommandLog> {
     // Only edges have none. A node without EPP may serve the registrar API, or have served EPP before.
-    if !context.section().role.holds_keys() {
+    if context.is_edge() {
         return None;
     }
 

@@ -14,9 +14,9 @@ use crate::{
     process::systemd,
     servers::public::{QueryServers, ServerDependencies, Servers},
 };
-use config::ConfiguredRole;
 use net::Shutdown;
 use std::{future::pending, pin::pin, time::Instant};
+use storage::Read;
 
 /// Joins the cluster, catches up, and then serves clients. Completes only if the node fails, and returns why.
 ///
@@ -52,19 +52,19 @@ async fn open_when_ready<'s>(
     servers: &'s mut Option<Servers>,
 ) -> Result<&'s mut Servers, FatalError> {
     let StartContext { file, bundle, dev_mode, .. } = *context;
-    let section = context.section();
-    bootstrap_or_join(&jobs.cluster, bundle, &section.addresses.raft).await?;
+    let is_new = jobs.cluster.store().view().header().is_new();
+    bootstrap_or_join(&jobs.cluster, bundle, &context.section().addresses.raft).await?;
     let progress = catch_up(&jobs.cluster).await;
     old_level::wait_until_raised(jobs).await?;
 
     // Old data may have credentials that were revoked since, so registrars and staff must wait. An edge serves neither.
-    let is_waiting = progress == CatchUp::Stalled && section.role != ConfiguredRole::Edge;
+    let is_waiting = progress == CatchUp::Stalled && !context.is_edge();
     let opens_early = is_waiting && !dev_mode.is_alone();
     let become_ready = async {
         if is_waiting {
             wait_until_current(&jobs.cluster).await;
         }
-        prepare_data(context, jobs).await
+        prepare_data(context, jobs, is_new).await
     };
     let mut become_ready = pin!(become_ready);
     if !opens_early {
@@ -87,17 +87,22 @@ async fn open_when_ready<'s>(
         }
     }
 
-    servers.open_others(file, bundle.node, jobs, &dependencies, &certificates, shutdown).await?;
+    if !context.is_edge() {
+        servers.open_others(file, bundle.node, jobs, &dependencies, &certificates, shutdown).await?;
+    }
     Ok(servers)
 }
 
-/// Waits until a node that has caught up has all that it needs to serve clients.
-async fn prepare_data(context: &StartContext<'_>, jobs: &Jobs) -> NodeResult {
-    // Only a current state says which keys are necessary, and sealing contacts needs those keys.
-    jobs.key_ring.ensure_complete().await?;
-    jobs.reseal_migrated().await?;
+/// Waits until a node that has caught up has all that it needs to serve clients. `is_new`: it has started without data.
+async fn prepare_data(context: &StartContext<'_>, jobs: &Jobs, is_new: bool) -> NodeResult {
+    if !context.is_edge() {
+        // Only a current state says which keys are necessary, and sealing contacts needs those keys.
+        jobs.key_ring.ensure_complete().await?;
+        jobs.reseal_migrated().await?;
+    }
 
-    if context.dev_mode != DevMode::Off {
+    // An edge has no history, so at a later start it couldn't tell that the user has deleted the last domain of the data.
+    if context.dev_mode != DevMode::Off && (is_new || !context.is_edge()) {
         demo::wait_until_seeded(jobs).await;
     }
     Ok(())

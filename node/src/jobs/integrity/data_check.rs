@@ -1,4 +1,4 @@
-//! Runs `data check`: on the leader once a week, and on any node when a user asks.
+//! Runs `data check`: on the leader once a week, and on any voter or standby when a user asks.
 //!
 //! The findings stay in the memory of the node that found them. The checks of `doctor` pass the newest summary on, so that
 //! all nodes report the same, and a new leader knows when the next check is due.

@@ -22,7 +22,7 @@ pub async fn open(tasks: &mut JoinSet<()>, context: &ServerContext<'_>) -> NodeR
     if let Some(address) = section.addresses.dns {
         open_transfers(tasks, context, dns_context.clone(), address).await?;
         start_notifier(tasks, context, dns_context, address).await?;
-    } else if section.role.holds_keys() {
+    } else {
         // Only the leader notifies, so each node that may come to lead must be able to, even if it serves no zones.
         let any_address = SocketAddr::from((Ipv4Addr::UNSPECIFIED, 0));
         start_notifier(tasks, context, dns_context, any_address).await?;

@@ -68,7 +68,8 @@ impl Servers {
         Ok(opened)
     }
 
-    /// Adds EPP, zone transfers and the control panel, as far as the node's section has addresses for them.
+    /// Adds EPP, zone transfers and the control panel, as far as the section of a voter or standby has addresses for
+    /// them.
     ///
     /// # Errors
     /// A port is in use.

@@ -34,7 +34,7 @@ pub async fn open(
 
 /// Starts the job that mails the users' inboxes. The leader does that, so it also runs on a node without a panel.
 pub fn start_inbox_mail(tasks: &mut JoinSet<()>, context: &ServerContext<'_>) {
-    if context.file.mail.is_some() && context.section().role.holds_keys() {
+    if context.file.mail.is_some() {
         let jobs = context.jobs.clone();
         tasks.spawn(jobs.mail_inboxes(panel_context(context), context.shutdown.clone()));
     }
