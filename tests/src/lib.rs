@@ -17,6 +17,7 @@ pub mod icann_api_mock;
 mod job_overdue_alert;
 pub mod mail_server;
 pub mod name_servers;
+pub mod peer_client;
 pub mod permit;
 pub mod process;
 pub mod restore_point;

@@ -18,6 +18,7 @@ mod disk;
 mod dnssec;
 mod docs;
 mod doctor;
+mod edge;
 mod epp_transcripts;
 mod escrow;
 mod failover;

@@ -4,8 +4,10 @@
 //! Each registry has its own range of ports, reserved by a lock file, so that tests can run in parallel.
 
 mod admin;
+mod digests;
 mod restored;
 
+pub use digests::{count_equal, has_edge_without_digest};
 pub use restored::on_new_and_restored;
 
 use crate::{
@@ -132,7 +134,11 @@ impl TestCluster {
 
     /// Starts the full demonstration, with a year of history. Waits until `dev` has printed its first screen.
     pub fn demo(voters: u64) -> TestCluster {
-        let registry = TestCluster::launch(voters, 0, "", &[]);
+        TestCluster::demo_with_edges(voters, 0)
+    }
+
+    pub fn demo_with_edges(voters: u64, edges: u64) -> TestCluster {
+        let registry = TestCluster::launch(voters, edges, "", &[]);
         registry.wait_logged("Ctrl-C");
         registry
     }
@@ -215,9 +221,13 @@ impl TestCluster {
 
     /// Starts a registry with the real `namingo-node` of an earlier release, and so at its feature level.
     pub fn start_released(path: PathBuf, voters: u64) -> TestCluster {
-        let mut registry = TestCluster::new(voters, 0, "");
+        TestCluster::start_released_with_edges(path, voters, 0)
+    }
+
+    pub fn start_released_with_edges(path: PathBuf, voters: u64, edges: u64) -> TestCluster {
+        let mut registry = TestCluster::new(voters, edges, "");
         registry.default_program = path;
-        registry.restart(voters, 0);
+        registry.restart(voters, edges);
         registry
     }
 
@@ -552,24 +562,6 @@ impl TestCluster {
         let mut session = epp_session::Session::open(self.at(node, 7700));
         session.login(registrar, &format!("{registrar}-secret"));
         session
-    }
-
-    /// Lets all members compute their digests again. Returns how many agree with the majority, and the command's
-    /// output. The number is 0 if the command failed.
-    #[must_use]
-    pub fn equal_members(&self, node: u64) -> (usize, String) {
-        let arguments = ["cluster", "status", "--digest", "--recompute", "--json"];
-        let (done, output) = self.try_admin(node, &arguments);
-        let report: serde_json::Value = serde_json::from_str(&output).unwrap_or_default();
-        let majority = &report["majority"];
-        let is_equal = |member: &&serde_json::Value| {
-            majority.is_string()
-                && member["digest"] == *majority
-                && member["differs"] == false
-                && member["remark"] == "recomputed: equal"
-        };
-        let members = report["members"].as_array().map_or(&[][..], Vec::as_slice);
-        (if done { members.iter().filter(is_equal).count() } else { 0 }, output)
     }
 
     /// Stops the whole registry and waits for it. Returns whether the exit code was 0.

@@ -1,20 +1,16 @@
 //! A voter loses its disk and is replaced, and a node's stolen key is revoked. The test uses the operator's programs
 //! and commands.
 
-use config::{NodeBundle, pki::tls};
-use raft::{
-    NodeInfo,
-    network::{Network, TrafficClass},
-    transport::{PeerCertificateStatus, TlsNetwork},
-};
+use config::NodeBundle;
+use raft::network::TrafficClass;
 use std::{
-    fs, io,
-    sync::Arc,
+    fs,
     thread::sleep,
     time::{Duration, Instant},
 };
 use tests::{
     admin_cli::admin_args,
+    peer_client::{PeerClient, is_value},
     test_cluster::{TestCluster, das},
     wait_within,
 };
@@ -86,35 +82,21 @@ fn a_voter_that_lost_its_disk_is_replaced_by_two_commands() {
 }
 
 /// Somebody who has stolen a node's certificate and key.
-struct Thief {
-    runtime: tokio::runtime::Runtime,
-    net: TlsNetwork,
-}
+struct Thief(PeerClient);
 
 impl Thief {
     fn with(bundle: NodeBundle) -> Thief {
-        let towards = Arc::new(move |to| {
-            let towards = tls::client_config(&bundle, to).map_err(io::Error::other)?;
-            Ok((towards.config, towards.name))
-        });
-        let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build();
-        Thief {
-            runtime: runtime.unwrap(),
-            net: TlsNetwork::new(towards, Arc::new(|_, _| PeerCertificateStatus::Good)),
-        }
+        Thief(PeerClient::new(bundle))
     }
 
     /// Whether a node answers a status request.
     fn is_accepted(&self, registry: &TestCluster, node: u64) -> bool {
         /// The code of a status request.
         const STATUS: u8 = 7;
-        let there = NodeInfo { raft: registry.at(node, 7001).to_string(), ..NodeInfo::default() };
         let query = vec![storage::codec::FIRST, STATUS];
-        let limit = Duration::from_secs(5);
-        let response =
-            self.runtime.block_on(self.net.call(node, &there, TrafficClass::Forward, query, limit));
-        // The byte after the version says whether there is a value or an error.
-        response.is_ok_and(|response| response.get(1) == Some(&0))
+        self.0
+            .call(node, registry.at(node, 7001), TrafficClass::Forward, query)
+            .is_some_and(|it| is_value(&it))
     }
 
     /// Waits until no voter answers any more.

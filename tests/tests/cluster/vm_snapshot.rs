@@ -6,8 +6,9 @@ use tests::{
     test_cluster::{THIS_RELEASE, TestCluster, http, program, run_command},
 };
 
-/// Rolls back all nodes but the last, after they have sold a name. Checks what the last one then reports.
-fn roll_back_all_but(registry: &mut TestCluster, witness: u64) {
+/// Rolls back all nodes but the last, after they have sold a name. Checks what the last one then reports, and that
+/// `doctor` gives the `advice`.
+fn roll_back_all_but(registry: &mut TestCluster, witness: u64, advice: &str) {
     let data_dir = registry.data_dir.clone();
     let dir = |node: u64| data_dir.join(format!("node-{node}/main"));
     let snapshot = |node: u64| data_dir.join(format!("snapshot-{node}"));
@@ -40,7 +41,7 @@ fn roll_back_all_but(registry: &mut TestCluster, witness: u64) {
     registry.wait_logged("refused a leader that contradicts the committed log");
     assert!(registry.metric(witness, "namingo_log_conflict") > 0.0);
     let findings = registry.admin_refused(1, &["doctor"]);
-    assert!(findings.contains("went back in time") && findings.contains("NODE_DIR"), "{findings}");
+    assert!(findings.contains("went back in time") && findings.contains(advice), "{findings}");
 
     // The others go on, and their log becomes the longer one.
     let mut session = registry.session(1, "beta");
@@ -55,7 +56,7 @@ fn roll_back_all_but(registry: &mut TestCluster, witness: u64) {
 #[test]
 fn the_third_voter_keeps_what_two_have_lost_and_its_disk_recovers_it() {
     let mut registry = TestCluster::start(3, 0);
-    roll_back_all_but(&mut registry, 3);
+    roll_back_all_but(&mut registry, 3, "cluster recover --from NODE_DIR");
     let refusal = registry.admin_refused(1, &["cluster", "can-stop", "2"]);
     assert!(refusal.contains("went back in time"), "{refusal}");
     registry.kill_all();
@@ -80,7 +81,7 @@ fn the_third_voter_keeps_what_two_have_lost_and_its_disk_recovers_it() {
 #[test]
 fn an_edge_reports_that_its_only_voter_was_rolled_back() {
     let mut registry = TestCluster::start(1, 1);
-    roll_back_all_but(&mut registry, 2);
+    roll_back_all_but(&mut registry, 2, "a standby or the backups");
 
     // A rollback hits all edges at once, so a load balancer may still use them as its last resort.
     let get = |path: &str| http(registry.at(2, 7090), "GET", path).unwrap();

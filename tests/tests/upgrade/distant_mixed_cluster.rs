@@ -1,13 +1,14 @@
 //! A rolling upgrade from the real programs of the last release, under writes, with a distant standby and edge.
 //! Its backups then restore the states before and after the new feature level.
 
+use operations::DigestReport;
 use registry::engine::feature_level::NEWEST;
 use serde_json::Value;
 use std::time::Duration;
 use tests::{
     example_cluster::{LAST_RELEASE, earlier_release, is_built, this_release},
     restore_point::restore_point,
-    test_cluster::das,
+    test_cluster::{count_equal, das, has_edge_without_digest},
     wan::{DAS, EPP, Link, SimulatedWan, WanCluster},
     write_load::WriteLoad,
 };
@@ -38,11 +39,13 @@ fn assert_works(cluster: &mut WanCluster, loads: &[WriteLoad]) {
         cluster.wait_until(&format!("node {node} accepts writes"), |_| load.count() >= before + 3);
     }
 
-    let report = cluster.admin_json(1, "cluster status --digest --recompute");
-    let members = report["members"].as_array().unwrap();
-    let equal =
-        members.iter().filter(|it| it["digest"] == report["majority"] && it["remark"] == "recomputed: equal");
-    assert_eq!(equal.count(), ROLES.len(), "{report}");
+    cluster.wait_until("the edge gets no snapshot", |cluster| {
+        let report: DigestReport =
+            serde_json::from_value(cluster.admin_json(1, "cluster status --digest --recompute")).unwrap();
+        let is_complete = !has_edge_without_digest(&report);
+        assert!(!is_complete || count_equal(&report) == ROLES.len(), "{report:?}");
+        is_complete
+    });
 }
 
 fn feature_level(cluster: &WanCluster) -> u64 {

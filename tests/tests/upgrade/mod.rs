@@ -6,6 +6,7 @@ mod before_feature_levels;
 mod data_formats;
 #[cfg(target_os = "linux")]
 mod distant_mixed_cluster;
+mod edges;
 mod index_build;
 mod mixed_cluster;
 mod old_levels;

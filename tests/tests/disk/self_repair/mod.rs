@@ -26,7 +26,8 @@ pub fn damage_domains(registry: &TestCluster, node: u64) {
     let path = data_file(registry, node, STATE_FILE);
     let bytes = fs::read(&path).unwrap();
     let pages = storage::pages_in_use(&bytes).unwrap();
-    let page = pages.iter().rfind(|page| page.table.as_deref() == Some("domain")).unwrap();
+    let page =
+        pages.iter().rfind(|page| matches!(page.table.as_deref(), Some("domain" | "public_domain"))).unwrap();
     let at = page.offset + page.used_bytes as u64 / 2;
     fs::File::options().write(true).open(path).unwrap().write_all_at(&[!bytes[at as usize]], at).unwrap();
 }
