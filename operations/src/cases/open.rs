@@ -102,7 +102,7 @@ pub struct OpenDomainCase {
     /// What the case is about
     #[arg(long, value_name = "CATEGORY", value_parser = choices(&Category::ALL, Category::as_str))]
     pub category: String,
-    /// The number that the court or the provider uses. Registrars see it; urs and udrp need it. Edges store it
+    /// The number that the court or the provider uses. Registrars see it; urs and udrp need it. Backups have it
     /// unencrypted, so use a neutral one for a confidential case
     #[arg(long, value_name = "TEXT")]
     pub reference: Option<String>,

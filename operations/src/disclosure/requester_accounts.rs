@@ -18,13 +18,13 @@ use std::fmt;
 #[derive(Args, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct OpenRequesterAccount {
-    /// The name of the account: 2 to 32 lower-case letters, digits and hyphens. Edges store it unencrypted, so choose a
+    /// The name of the account: 2 to 32 lower-case letters, digits and hyphens. Backups have it unencrypted, so choose a
     /// neutral one if requests can be secret
     pub name: String,
     /// The kind of requester: authority, csirt or dispute. The TLD's policy says which data each kind can get
     #[arg(long, value_parser = ["authority", "csirt", "dispute"])]
     pub kind: String,
-    /// The public body or company. Edges store it unencrypted too
+    /// The public body or company. Backups have it unencrypted too
     #[arg(long, value_name = "NAME")]
     pub organisation: String,
     /// Who is responsible for the account

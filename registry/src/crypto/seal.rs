@@ -122,7 +122,7 @@ impl Keys {
     /// The epoch used for new records.
     ///
     /// # Errors
-    /// This node has no keys: it is an edge.
+    /// This node has no keys.
     pub fn current(&self) -> Result<u32, SealError> {
         self.ring.read().current.ok_or(SealError::NoKey { epoch: 0 })
     }

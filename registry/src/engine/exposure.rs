@@ -1,4 +1,4 @@
-//! What can be read of the tables without keys, as on an edge or in a backup. Each table names one subject in
+//! What can be read of the tables without keys, as in a backup. Each table names one subject in
 //! `table_declarations.rs`, and the list in `SECURITY.md` is generated from both.
 
 use words::words;
