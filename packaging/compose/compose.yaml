@@ -101,7 +101,7 @@ services:
       - token-3:/var/lib/namingo-tokens:ro
       - backup:/var/lib/namingo-backup
 
-  # The edge has no keys, and doesn't see the backups.
+  # The edge has no keys, gets only its part of cluster.toml, and doesn't see the backups.
   node-4:
     <<: *node
     command: [join, --run, --token-file, /var/lib/namingo-tokens/node-4.token]

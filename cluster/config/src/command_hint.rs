@@ -15,7 +15,8 @@ use std::{
 
 const PROGRAM: &str = "namingo-admin ";
 /// Commands that find the cluster through its configuration file.
-const WITH_CONFIG: [&str; 2] = ["cluster replace-node ", "cluster renew-certificate "];
+const WITH_CONFIG: [&str; 3] =
+    ["cluster edge-config ", "cluster replace-node ", "cluster renew-certificate "];
 /// A command that another user runs, with their own certificate.
 const RUN_BY_APPROVER: &str = "approval approve ";
 

@@ -41,8 +41,8 @@ pub use crate::{
         election_profile::ElectionProfile,
         file::{
             ClusterFile, ConfigError, DEFAULT_DAS_MEMORY_MIB, DEFAULT_LOG_KEEP_MIB, DEFAULT_STATE_CACHE_MIB,
-            EdgeCertificateError, FeedConfig, LABEL_MAX, NodeSection, PARTITIONS_MAX, PartitionSection,
-            PartitionsFile, Placement, StripeConfig, TermsOfUse, WebhooksConfig,
+            EDGE_FILE_NOTE, EdgeCertificateError, FeedConfig, LABEL_MAX, NodeSection, PARTITIONS_MAX,
+            PartitionSection, PartitionsFile, Placement, StripeConfig, TermsOfUse, WebhooksConfig,
         },
         host::{Host, local_address},
         https::{AcmeConfig, CertificateSource, HttpsConfig, TlsService},

@@ -62,6 +62,11 @@ pub fn node_dir(data_dir: &Path, id: u64) -> PathBuf {
     data_dir.join(format!("node-{id}"))
 }
 
+/// Where `join` keeps a file that it replaces.
+pub fn previous(path: &Path) -> PathBuf {
+    path.with_added_extension("old")
+}
+
 /// The key and chain that a service has from the ACME server.
 pub fn acme_certificate(node_dir: &Path, service: &str) -> PathBuf {
     node_dir.join(ACME).join(format!("{service}.pem"))

@@ -6,6 +6,7 @@
 mod add_node;
 mod command_hint;
 mod config;
+mod edge_part;
 mod growth;
 mod identity;
 mod memory;

@@ -1,5 +1,6 @@
 //! Runs the nodes of a `dev` cluster as child processes.
 
+use super::prepare_data_dir::config_of;
 use crate::{
     dev_mode::DevSettings,
     fatal_error::{FatalError, NodeResult},
@@ -71,7 +72,7 @@ pub fn nodes(clusters: &[ClusterFile], edges: &[PartitionsFile], settings: DevSe
 }
 
 fn arguments(file: &ClusterFile, id: u64) -> Vec<OsString> {
-    vec!["--config".into(), file.path.clone().into(), "--id".into(), id.to_string().into()]
+    vec!["--config".into(), config_of(file, id).into(), "--id".into(), id.to_string().into()]
 }
 
 /// Runs node 1, and waits until it has ended by itself.

@@ -59,6 +59,7 @@ pub fn run(options: &DevOptions) -> NodeResult {
         ));
     }
     let clusters = [vec![file.clone()], partitions::prepare_clusters(options)?].concat();
+    clusters.iter().try_for_each(prepare_data_dir::write_edge_files)?;
     let edges = if clusters.len() > 1 { partitions::write_files(options, &clusters)? } else { Vec::new() };
 
     // An unfinished history is completed even with --minimal, because its nodes have no other data.

@@ -38,9 +38,10 @@ pub fn write_files(
             let history =
                 demo::HISTORY_TLDS.into_iter().filter(|_| has_history && index == 0).map(str::to_owned);
             let tlds = history.chain(demo::tld_names(&cluster.repository.name));
+            let config = prepare_data_dir::config_of(cluster, *id);
             PartitionSection {
                 name: format!("{PARTITION_PREFIX}{}", index + 1),
-                config: cluster.path.strip_prefix(&options.data_dir).unwrap_or(&cluster.path).to_owned(),
+                config: config.strip_prefix(&options.data_dir).unwrap_or(&config).to_owned(),
                 node: *id,
                 tlds: existing.get(index).map_or_else(|| tlds.collect(), |section| section.tlds.clone()),
             }

@@ -12,7 +12,12 @@ use config::{
     DEFAULT_STATE_CACHE_MIB, HttpsConfig, LimitsConfig, NodeAddresses, NodeBundle, NodeSection,
     RepositoryConfig, TermsOfUse, paths,
 };
-use std::{collections::BTreeMap, fs, io, net::SocketAddr, path::Path};
+use std::{
+    collections::BTreeMap,
+    fs, io,
+    net::SocketAddr,
+    path::{Path, PathBuf},
+};
 
 /// Difference between the ports of two nodes.
 const PORT_STEP: u16 = 100;
@@ -79,6 +84,22 @@ pub fn prepare(options: &DevOptions, partition: u16) -> Result<(ClusterFile, boo
     }
 
     Ok((found, false))
+}
+
+/// The file that a node runs with. An edge has only its part, as in production.
+pub fn config_of(file: &ClusterFile, id: u64) -> PathBuf {
+    let is_edge = file.nodes.get(&id).is_some_and(|node| node.role == ConfiguredRole::Edge);
+    if is_edge { file.path.with_file_name(format!("edge-{id}.toml")) } else { file.path.clone() }
+}
+
+/// Each start does this, so that edges follow the user's changes to `cluster.toml`.
+pub fn write_edge_files(file: &ClusterFile) -> Result<(), FatalError> {
+    for (id, _) in file.nodes.iter().filter(|(_, node)| node.role == ConfiguredRole::Edge) {
+        let path = config_of(file, *id);
+        durable::write(&path, file.edge_text(*id)?)
+            .map_err(|e| FatalError::with_context(path.display(), e))?;
+    }
+    Ok(())
 }
 
 fn ensure_same_nodes(

@@ -181,6 +181,7 @@ impl Observer {
             stripe_refusals: self.stripe.as_ref().map(|stripe| stripe.refusals()).unwrap_or_default(),
             certificates,
             edge_certificate_problem,
+            edge_file_surplus: self.edge_file_surplus(),
             acme_services: self.acme_services(),
             rdap_url: self.file.nodes[&cluster.id()].addresses.rdap_url.clone(),
             rdap_https: self.file.nodes[&cluster.id()].https.rdap_https.clone(),

@@ -1,9 +1,10 @@
-//! Looks at the lists of nodes that growth can outdate: in `cluster.toml`, and in the name servers' files.
+//! Looks at the files that can be outdated: the lists of nodes in `cluster.toml` and in the name servers' files, and an
+//! edge's `cluster.toml`.
 
 use super::Observer;
 use config::{ClusterFile, KnownMembers, paths};
 use futures_util::future::join_all;
-use operations::{GeneratedPrimaries, Probe};
+use operations::{EdgeFileSurplus, GeneratedPrimaries, Probe};
 use std::{collections::BTreeMap, fs, path::PathBuf};
 
 impl Observer {
@@ -25,6 +26,20 @@ impl Observer {
             Ok(found) if found.is_empty() => Probe::Passed(()),
             Ok(found) => Probe::Failed(format!("{} {}", path.display(), found.join(", "))),
             Err(error) => Probe::Unknown(error.to_string()),
+        })
+    }
+
+    /// Reads the files as they are now, because a thief would get those.
+    pub(super) fn edge_file_surplus(&self) -> Option<EdgeFileSurplus> {
+        let id = self.jobs.cluster.id();
+        if self.file.nodes[&id].role.holds_keys() || self.file.is_needed_whole() {
+            return None;
+        }
+
+        let current = std::path::absolute(&self.file.path).unwrap_or_else(|_| self.file.path.clone());
+        [current.clone(), paths::previous(&current)].into_iter().find_map(|path| {
+            let sections = ClusterFile::load(&path).ok()?.surplus_for_edge(id);
+            (!sections.is_empty()).then(|| EdgeFileSurplus { path: path.display().to_string(), sections })
         })
     }
 

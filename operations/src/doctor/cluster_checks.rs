@@ -3,7 +3,7 @@
 use super::{
     ClockObservation,
     DoctorCheck::{AuthorityKey, Clocks, Lag, Memory, Nodes, Settings, Upgrade},
-    DoctorFinding, FindingStatus, NodeObservation, Observations,
+    DoctorFinding, EdgeFileSurplus, FindingStatus, NodeObservation, Observations,
     finding::{NEED_ALL_REPORTS, comma_separated, node_subject},
     node_problems,
 };
@@ -30,6 +30,7 @@ pub(super) fn check(cluster: &ClusterStatus, seen: &Observations) -> Vec<DoctorF
     found.extend(distances(seen));
     for (id, node) in &seen.nodes {
         found.extend(clock(*id, node.clock));
+        found.extend(node.edge_file_surplus.as_ref().map(|surplus| edge_file(*id, surplus)));
         found.extend(node.memory_shortage.map(|shortage| {
             Memory.warning(&node_subject(*id), shortage.message(*id)).with_step(shortage.step(*id))
         }));
@@ -176,6 +177,16 @@ fn settings(seen: &Observations) -> Vec<DoctorFinding> {
         found.push(Settings.failure(&node_subject(**id), message).with_step(step));
     }
     found
+}
+
+fn edge_file(id: u64, EdgeFileSurplus { path, sections }: &EdgeFileSurplus) -> DoctorFinding {
+    let sections = comma_separated(sections.iter());
+    let message = format!("Node {id} is an edge, but {path} has more than its part: {sections}.");
+    let step = format!(
+        "On its machine, replace cluster.toml with the output of `namingo-admin cluster edge-config {id}`, and \
+         delete all copies of the old file. Then change each password or key that was in its URLs."
+    );
+    Settings.warning(&format!("node-{id}/edge-file"), message).with_step(step)
 }
 
 /// Finds the pairs of voters that are too far apart. A busy node measures too much, so the shorter figure of the two

@@ -105,6 +105,8 @@ pub struct NodeObservation {
     pub certificates: BTreeMap<String, Probe<Option<Timestamp>>>,
     /// Of an edge: why it could pose as EPP or the control panel.
     pub edge_certificate_problem: Option<String>,
+    /// Of an edge: a copy of `cluster.toml` that has more than its part.
+    pub edge_file_surplus: Option<EdgeFileSurplus>,
     /// The services whose certificates come from the ACME server.
     pub acme_services: BTreeSet<String>,
     pub rdap_url: Option<String>,
@@ -115,6 +117,12 @@ pub struct NodeObservation {
     /// The newest `data check` that it knows of.
     pub data_check: Option<DataCheckSummary>,
     pub is_checking_data: bool,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct EdgeFileSurplus {
+    pub path: String,
+    pub sections: BTreeSet<String>,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

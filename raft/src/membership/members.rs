@@ -124,7 +124,7 @@ impl UnknownPeers {
             tracing::warn!(
                 peer = id,
                 "refused a peer that has a certificate of the cluster but is not a member; if it has replaced the \
-                 voters, copy its section into this node's cluster.toml, and restart this node"
+                 voters, copy its section's role, raft and admin into this node's cluster.toml, and restart this node"
             );
         }
         Err(!std::mem::replace(&mut peer.asked, true))

@@ -395,11 +395,13 @@ impl TestCluster {
     }
 
     fn find_pid(&self, node: u64) -> Option<i32> {
-        let config = self.data_dir.join("cluster.toml");
+        // `dev` gives each edge a file of its own.
+        let names = ["cluster.toml".to_owned(), format!("edge-{}.toml", self.id(node))];
+        let configs = names.map(|name| self.data_dir.join(name));
         let runs = |pid: &i32| {
             let Ok(line) = fs::read(format!("/proc/{pid}/cmdline")) else { return false };
             let words: Vec<&[u8]> = line.split(|b| *b == 0).collect();
-            words.contains(&config.as_os_str().as_encoded_bytes())
+            configs.iter().any(|config| words.contains(&config.as_os_str().as_encoded_bytes()))
                 && words.windows(2).any(|w| w[0] == b"--id" && w[1] == self.id(node).to_string().as_bytes())
         };
         let all =

@@ -187,8 +187,10 @@ fn nodes_of_every_role_and_a_replacement_join() {
     machines.run("a", "admin cluster replace-node 3 --yes", 0, "cluster invite 4");
     let mut invitation = machines.invite("");
     let _successor = machines.join_and_start("c", 4);
-    assert!(invitation.wait().unwrap().success() && machines.read("c/cluster.toml.old").contains("[node.3]"));
+    assert!(invitation.wait().unwrap().success() && !machines.path("c/cluster.toml.old").exists());
     machines.wait_ready(3);
+
+    doctor_finds_a_whole_file_at_the_edge(&machines);
 
     the_policies_and_their_examples_apply(&machines);
     check_names_every_problem(&machines);
@@ -198,6 +200,20 @@ fn nodes_of_every_role_and_a_replacement_join() {
     let created: serde_json::Value = serde_json::from_str(&created).unwrap();
     fs::write(machines.path("a/password"), created["password"].as_str().unwrap()).unwrap();
     machines.run("a", "admin epp --as alpha --password-file password check free.xx", 0, "free.xx");
+}
+
+fn doctor_finds_a_whole_file_at_the_edge(machines: &Machines) {
+    let part = machines.read("c/cluster.toml");
+    assert!(!part.contains("[mail]") && !part.contains("tls.key"), "{part}");
+
+    fs::copy(machines.path("a/cluster.toml"), machines.path("c/cluster.toml")).unwrap();
+    let findings = || machines.run("a", "admin doctor --data-dir data --json", 1, "");
+    machines.wait_until("doctor warns of the file", || findings().contains("settings:node-4/edge-file"));
+
+    let part = machines.command("c", "admin cluster edge-config 4").output().unwrap().stdout;
+    fs::write(machines.path("c/cluster.toml"), part).unwrap();
+    machines.run("c", "node check --id 4", 0, "of node 4 are usable");
+    assert!(!findings().contains("edge-file"));
 }
 
 fn the_policies_and_their_examples_apply(machines: &Machines) {

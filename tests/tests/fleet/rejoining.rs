@@ -77,7 +77,7 @@ fn an_edge_trusts_a_new_voter_only_through_its_own_file() {
     assert!(cluster.log(2).contains("copy its section") && cluster.get(2, "/readyz").0 == 503);
 
     cluster.stop(2);
-    edit_config(&cluster, 2, |_| fs::read_to_string(cluster.folder(3).join("cluster.toml")).unwrap());
+    edit_config(&cluster, 2, |_| cluster.run(3, "namingo-admin cluster edge-config 2 --config cluster.toml"));
     cluster.start(2);
     cluster.wait_for_name(2, "later.example");
 }

@@ -1,6 +1,7 @@
 //! `namingo-admin cluster …`
 
 pub(crate) mod clock;
+mod edge_config;
 pub(crate) mod invite;
 pub(crate) mod jobs;
 mod key_files;
@@ -51,8 +52,8 @@ pub enum ClusterCommand {
     /// of the other nodes. Nodes that `cluster init`, `cluster add-node` or `cluster replace-node` has prepared are
     /// invited without a running node.
     ///
-    /// Each machine runs `namingo-node join` with its token, creates its own keys, and gets its certificate,
-    /// cluster.toml and the secrets of its role. A token works once, and only while this command runs.
+    /// Each machine runs `namingo-node join` with its token, creates its own keys, and gets its certificate, and what
+    /// its role needs of cluster.toml and the secrets. A token works once, and only while this command runs.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin cluster invite b.example.net c.example.net\n  \
         namingo-admin cluster invite 198.51.100.7 --role edge --anycast --label Sydney\n  \
@@ -128,6 +129,14 @@ pub enum ClusterCommand {
         namingo-admin --endpoint https://192.0.2.1:7091 cluster add-node --role edge \\\n    \
         --raft 198.51.100.7:7001 --admin 198.51.100.7:7091 --whois 0.0.0.0:43")]
     AddNode(Box<membership::AddNodeArgs>),
+    /// Print the part of cluster.toml that an edge needs (works without a node).
+    ///
+    /// It has no backup location, mail server, feeds or passwords. `cluster invite` sends an edge the same part. Use
+    /// this if you copy an edge's files yourself, or to renew its file.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin cluster edge-config 4\n  \
+        namingo-admin cluster edge-config 4 --config cluster.toml")]
+    EdgeConfig(edge_config::EdgeConfigArgs),
     /// Remove a node for ever, for example one that lost its disk.
     ///
     /// Its number is never used again, and its certificate is refused. If the node runs, it stops by itself.
@@ -205,6 +214,7 @@ impl ClusterCommand {
             }
             ClusterCommand::Invite(invite) => Box::pin(invite.run(target)).await,
             ClusterCommand::AddNode(add) => add.run(target).await,
+            ClusterCommand::EdgeConfig(edge) => edge.run(target),
             ClusterCommand::RemoveNode(request) => membership::remove(target, &request).await,
             ClusterCommand::ReplaceNode(replace) => replace.run(target).await,
             ClusterCommand::RenewCertificate(renew) => renew.run(target).await,

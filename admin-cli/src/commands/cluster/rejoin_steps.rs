@@ -1,7 +1,7 @@
 //! How the other machines join a cluster that was recovered or restored.
 
 use backup::RestoredCluster;
-use config::command_hint::quote;
+use config::{EDGE_FILE_NOTE, command_hint::quote};
 use std::{fmt::Write, path::Path};
 
 pub fn start(config: &Path, id: u64) -> String {
@@ -43,5 +43,8 @@ pub fn render(restored: &RestoredCluster, config: &Path, options: &str) -> Strin
         cluster.data_dir.display()
     );
     text.extend(others.into_iter().map(|id| start(config, id)));
+    if cluster.has_edges {
+        let _ = writeln!(text, "{EDGE_FILE_NOTE}");
+    }
     text
 }

@@ -235,9 +235,12 @@ impl ReplaceNodeArgs {
     fn render_done(&self, file: &ClusterFile, new: u64) -> Result<CommandOutput, CliError> {
         let old = self.id;
         let written = file.node_dir(new);
+        let edge_note =
+            if file.has_edges() { format!("{}\n", config::EDGE_FILE_NOTE) } else { String::new() };
         let text = format!(
             "Node {new} replaces node {old}: its directory is {}, and [node.{old}] in {} is now [node.{new}].\n\
              Copy the file to all machines, and the directory (mode 0700) to the new node's. Node {old} stops by itself.\n\
+             {edge_note}\
              Instead of copying the directory, `cluster invite {new}` lets the machine fetch it.\n\
              Then start node {new}. With the package, run `systemctl restart namingo`. Otherwise:\n  \
              namingo-node run --config {} --id {new}\n\

@@ -5,8 +5,9 @@
 //! caller asks for the number. The node joins when it starts.
 
 use crate::{
-    BootstrapManifest, BundleError, CertificateSubject, ClusterFile, ConfigError, ConfiguredRole, InitError,
-    JoinManifest, NodeAddress, NodeAddresses, NodeBundle, NodeSection, NodeSpec, PeerIdentity, SealingKeys,
+    BootstrapManifest, BundleError, CertificateSubject, ClusterFile, ConfigError, ConfiguredRole,
+    EDGE_FILE_NOTE, InitError, JoinManifest, NodeAddress, NodeAddresses, NodeBundle, NodeSection, NodeSpec,
+    PeerIdentity, SealingKeys,
     bootstrap::{
         init::write_certificates,
         staging_dir::{PUBLIC, StagingDir, create_private_dir, write_new},
@@ -237,10 +238,12 @@ impl fmt::Display for AddedNode {
         let written = self.written.display();
         let config = self.config.display();
         writeln!(f, "Node {id} ({}): created {written}, and added [node.{id}] to {config}.", self.role)?;
-        writeln!(
-            f,
-            "Copy both to the machine of node {id} (the directory with mode 0700), then start it there:"
-        )?;
+        if self.role.holds_keys() {
+            writeln!(f, "Copy both to the machine of node {id} (the directory with mode 0700).")?;
+        } else {
+            writeln!(f, "Copy the directory to the machine of node {id}, with mode 0700.\n{EDGE_FILE_NOTE}")?;
+        }
+        writeln!(f, "Then start it there:")?;
         writeln!(f, "  namingo-node run --config {} --id {id}", command_hint::quote(&self.config))?;
         writeln!(f, "Instead of copying, `cluster invite {id}` lets the machine fetch its files.")?;
         let data_dir = command_hint::quote(self.written.parent().unwrap_or(&self.written));

@@ -5,8 +5,8 @@
 //! behind. Existing files are never overwritten, because lost sealing keys can't be made again.
 
 use crate::{
-    BootstrapManifest, BundleError, CertificateSubject, ClusterFile, ConfigError, JoinManifest, KeyFile,
-    NodeAddress, NodeAddresses, NodeSpec, PeerIdentity, RecoveryKeyPair, SealingKeys,
+    BootstrapManifest, BundleError, CertificateSubject, ClusterFile, ConfigError, EDGE_FILE_NOTE,
+    JoinManifest, KeyFile, NodeAddress, NodeAddresses, NodeSpec, PeerIdentity, RecoveryKeyPair, SealingKeys,
     bootstrap::staging_dir::{PRIVATE, PUBLIC, StagingDir, create_private_dir, write_new},
     command_hint, paths,
     pki::{
@@ -37,6 +37,7 @@ pub struct InitializedCluster {
     /// The new directories and files, `ca` first.
     pub written: Vec<PathBuf>,
     pub nodes: Vec<u64>,
+    pub has_edges: bool,
     /// Nodes that an earlier cluster had removed, and whose sections were dropped from the file.
     pub skipped: Vec<u64>,
 }
@@ -77,6 +78,7 @@ pub fn init(file: &ClusterFile) -> Result<InitializedCluster, InitError> {
         config: file.path.clone(),
         data_dir,
         nodes: file.nodes.keys().copied().collect(),
+        has_edges: file.has_edges(),
     })
 }
 
@@ -223,6 +225,9 @@ impl fmt::Display for InitializedCluster {
         writeln!(f, "into the same data_dir, then start each of them:")?;
         for id in &self.nodes {
             writeln!(f, "  namingo-node run --config {} --id {id}", command_hint::quote(&self.config))?;
+        }
+        if self.has_edges {
+            writeln!(f, "{EDGE_FILE_NOTE}")?;
         }
         writeln!(f, "Instead of copying, `cluster invite` lets each machine fetch its files.")
     }

@@ -245,6 +245,7 @@ impl Rebootstrap {
             config: file.path.clone(),
             data_dir: file.data_dir(),
             nodes: file.nodes.keys().copied().collect(),
+            has_edges: file.has_edges(),
         })
     }
 }

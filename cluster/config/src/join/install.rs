@@ -8,7 +8,7 @@ use super::{
     token::unix_time,
 };
 use crate::{
-    ClusterFile, ConfiguredRole, InitError, NodeBundle, SealingKeys,
+    ClusterFile, ConfiguredRole, InitError, NodeBundle, NodeSection, SealingKeys,
     bootstrap::staging_dir::{
         PRIVATE, PUBLIC, StagingDir, chown_like, create_private_dir, sync, sync_unchanged, write_new,
     },
@@ -101,18 +101,26 @@ fn install(
     grant: &JoinGrant,
     is_only_node: bool,
 ) -> Result<JoinedNode, JoinError> {
-    let text = fitted_to_machine(config, &grant.config, node)?;
-    let file = ClusterFile::parse(config, &text)?;
-    if ClusterFile::load(config).is_ok_and(|old| old.name != file.name) {
+    let granted = ClusterFile::parse(config, &grant.config)?;
+    if ClusterFile::load(config).is_ok_and(|old| old.name != granted.name) {
         return Err(JoinError::OtherCluster(config.to_owned()));
     }
-    if file.node_dir(node).symlink_metadata().is_ok() {
-        return Err(InitError::Exists(file.node_dir(node)).into());
+    if granted.node_dir(node).symlink_metadata().is_ok() {
+        return Err(InitError::Exists(granted.node_dir(node)).into());
     }
     // Only the cluster's current file tells a node that was replaced from one that still counts.
-    if is_only_node && let Some(own) = file.nodes.keys().copied().find(|id| file.is_in_use(*id)) {
+    if is_only_node && let Some(own) = granted.nodes.keys().copied().find(|id| granted.is_in_use(*id)) {
         return Err(JoinError::OtherMachine { own, invited: node });
     }
+
+    let edge = granted.nodes.get(&node).filter(|section| !section.role.holds_keys());
+    let is_edge_alone = edge.is_some() && !granted.is_needed_whole();
+    let text = match edge {
+        Some(section) if !is_edge_alone && config.exists() => whole_file_with_edge(config, node, section)?,
+        _ => grant.config.clone(),
+    };
+    let text = fitted_to_machine(config, &text, node)?;
+    let file = ClusterFile::parse(config, &text)?;
 
     durable::create_dir_all(parent(config)).map_err(|e| InitError::io(parent(config), e))?;
     let staging = StagingDir::open(&file.data_dir(), &format!("join-{node}"))?;
@@ -122,6 +130,10 @@ fn install(
 
     let mut written = vec![config.to_owned()];
     replace(config, &text, PUBLIC)?;
+    if is_edge_alone {
+        // It may be a whole file, from the machine's time as a voter or from an earlier release.
+        remove_previous(config)?;
+    }
     for name in files_of_role(&file, node) {
         let Some(text) = grant.secrets.get(name) else { continue };
         let path = file.resolve(Path::new(name));
@@ -138,6 +150,15 @@ fn install(
         .backup_directory()
         .filter(|backups| is_further_voter && !backups.join(bundle.cluster_id()).exists());
     Ok(JoinedNode { file, written, unshared_backups })
+}
+
+/// The text of the file that this machine has, with the section of a new edge.
+fn whole_file_with_edge(config: &Path, node: u64, section: &NodeSection) -> Result<String, JoinError> {
+    let text = read_text(config).map_err(|e| InitError::io(config, e))?;
+    if ClusterFile::parse(config, &text)?.nodes.contains_key(&node) {
+        return Ok(text);
+    }
+    Ok(text + &ClusterFile::section(node, section))
 }
 
 /// Adds `memory_mib` to the node's section if this machine is too small. The text keeps its comments, and a figure that
@@ -189,12 +210,21 @@ fn replace(path: &Path, text: &str, mode: u32) -> Result<(), InitError> {
         return sync_unchanged(path);
     }
     if path.is_file() {
-        durable::rename(path, path.with_added_extension("old")).map_err(|e| InitError::io(path, e))?;
+        durable::rename(path, paths::previous(path)).map_err(|e| InitError::io(path, e))?;
     }
     write_new(path, text.as_bytes(), mode)?;
     // Root's umask must not hide the configuration from the node's user.
     fs::set_permissions(path, fs::Permissions::from_mode(mode)).map_err(|e| InitError::io(path, e))?;
     sync(path)
+}
+
+fn remove_previous(path: &Path) -> Result<(), InitError> {
+    let previous = paths::previous(path);
+    if !previous.exists() {
+        return Ok(());
+    }
+    let removed = fs::remove_file(&previous).and_then(|()| durable::sync_name(&previous));
+    removed.map_err(|e| InitError::io(&previous, e))
 }
 
 fn parent(config: &Path) -> &Path {

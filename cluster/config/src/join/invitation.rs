@@ -221,8 +221,13 @@ impl Invitation {
             bundle.insert(paths::EPP_CERTIFICATE.into(), certify(&epp, &request.epp_csr)?);
         }
 
+        let config = if prepared.spec.role.holds_keys() {
+            self.text.clone()
+        } else {
+            self.file.edge_text(prepared.node)?
+        };
         Ok(JoinGrant {
-            config: self.text.clone(),
+            config,
             bundle,
             secrets: read_existing(
                 &self.file.resolve(Path::new(".")),

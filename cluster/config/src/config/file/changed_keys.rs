@@ -73,7 +73,7 @@ impl ClusterFile {
         values
     }
 
-    fn values(&self) -> BTreeMap<String, Value> {
+    pub(super) fn values(&self) -> BTreeMap<String, Value> {
         let mut values = BTreeMap::new();
         // Our own output always parses.
         flatten("", self.to_string().parse().unwrap_or_default(), &mut values);

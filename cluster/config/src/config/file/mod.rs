@@ -8,6 +8,7 @@ mod backup_section;
 mod changed_keys;
 mod dns_checks_section;
 mod edge_certificate;
+mod edge_part;
 pub(crate) mod edit_node_sections;
 mod error;
 mod feed_sections;
@@ -24,6 +25,7 @@ mod webhooks_section;
 mod write;
 
 pub use edge_certificate::EdgeCertificateError;
+pub use edge_part::EDGE_FILE_NOTE;
 pub use error::ConfigError;
 
 pub use feed_sections::FeedConfig;
