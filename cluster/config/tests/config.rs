@@ -34,8 +34,8 @@ fn parse(text: &str) -> Result<ClusterFile, String> {
 fn the_shipped_example_parses() {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../cluster.toml");
     let file = ClusterFile::load(&path).unwrap();
-    assert_eq!(file.nodes.len(), 3);
-    assert!(file.nodes.values().all(|node| node.role == ConfiguredRole::Voter));
+    let roles = Vec::from_iter(file.nodes.values().map(|node| node.role.to_string()));
+    assert_eq!(roles, ["voter", "voter", "voter", "edge"]);
     for (offset, node) in [0, 100, 200].into_iter().zip(file.nodes.values()) {
         let ports: Vec<u16> = node.addresses.named().map(|(_, address)| address.port() - offset).collect();
         assert_eq!(ports, [7001, 7091, 7090, 7700, 7043, 7044, 7080, 7053, 7070]);

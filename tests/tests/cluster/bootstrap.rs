@@ -348,7 +348,7 @@ fn one_server_starts_with_one_command_and_grows_by_invitations() {
     (2..=3).for_each(|machine| machines.wait_ready(machine));
     assert_eq!(machines.read("b/data/node-2/node.key"), key);
     assert!(!machines.read("log").contains("has no backups of this cluster"));
-    for port in [7043, 7053, 7070, 7443, 7700] {
+    for port in [7043, 7044, 7053, 7070, 7443, 7700] {
         machines.wait_until("the service listens", || TcpStream::connect(format!("{third}:{port}")).is_ok());
     }
     a_machine_gets_no_second_number(&machines, &outdated);

@@ -84,7 +84,7 @@ fn an_unknown_node_and_a_missing_bundle_are_named() {
     assert!(output.contains("data/cluster/node-1") && output.contains("cluster init"), "{output}");
     example.init();
     let output = refusal(&example.config(), 9);
-    assert!(output.contains("cluster.toml: there is no [node.9]; known are 1, 2, 3"), "{output}");
+    assert!(output.contains("cluster.toml: there is no [node.9]; known are 1, 2, 3, 4"), "{output}");
     fs::remove_file(example.node_dir(2).join("founding.toml")).unwrap();
     let output = refusal(&example.config(), 2);
     assert!(output.contains("node-2/founding.toml: is missing"), "{output}");
@@ -214,7 +214,8 @@ fn node_stops_on_request_while_bootstrapping() {
 #[test]
 fn the_example_configuration_works() {
     let example = ExampleCluster::initialized();
-    let mut nodes: Vec<Process> = (1..=3).map(|id| start(&example, id)).collect();
+    let mut nodes: Vec<Process> = (1..=4).map(|id| start(&example, id)).collect();
+    wait_until!(is_ready(example.at(4, 7090)), "the edge is not ready:\n{}", example.log(4));
     for id in 1..=3 {
         wait_until!(is_ready(example.at(id, 7090)), "node {id} is not ready:\n{}", example.log(id));
         assert!(
@@ -232,10 +233,9 @@ fn the_example_configuration_works() {
     assert_eq!(output["cluster_name"], "example");
     assert!(output["leader"].is_u64(), "{output}");
     let members = output["members"].as_array().unwrap();
-    assert!(
-        members.len() == 3 && members.iter().all(|m| m["role"] == "voter" && m["reachable"] == true),
-        "{output}"
-    );
+    let roles = Vec::from_iter(members.iter().map(|member| member["role"].as_str().unwrap()));
+    assert_eq!(roles, ["voter", "voter", "voter", "edge"], "{output}");
+    assert!(members.iter().all(|member| member["reachable"] == true), "{output}");
     for (id, node) in (1..).zip(&mut nodes) {
         let status = node.stop();
         assert!(status.success(), "{status}; {}", example.log(id));

@@ -12,7 +12,7 @@ const METRICS_PORT: u16 = 7090;
 const WRITES_PER_SECOND: u32 = 20;
 /// An EPP client gets a refusal before its own timeout.
 const WRITE_WAIT_S: u32 = 3;
-const PORTS: [(&str, u16); 2] = [("metrics", METRICS_PORT), ("whois", 43)];
+const PORTS: [(&str, u16); 3] = [("metrics", METRICS_PORT), ("whois", 43), ("das", 7044)];
 const PORTS_WITH_KEYS: [(&str, u16); 3] = [("epp", 700), ("dns", 7053), ("panel", 7070)];
 
 /// A section of TOML, which writes strings, numbers and lists as JSON does. Keys that are null are left out.
