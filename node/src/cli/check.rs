@@ -133,11 +133,14 @@ fn check_bundle(file: &ClusterFile, id: u64) -> NodeResult {
 
     // A member may have another address by now. Only its log shows membership, and this command doesn't open that. So
     // a node that has run counts as a member.
-    let has_run = bundle.dir.join(&file.repository.name).exists();
-    if has_run {
+    if has_run(file, id) {
         return Ok(());
     }
     start::ensure_bootstrap_address(file, &bundle)
+}
+
+pub fn has_run(file: &ClusterFile, id: u64) -> bool {
+    file.node_dir(id).join(&file.repository.name).exists()
 }
 
 /// A machine that becomes an edge may still have the directory of its time as a voter or standby.

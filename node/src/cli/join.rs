@@ -69,6 +69,8 @@ impl JoinArgs {
             return Ok(());
         }
 
+        ensure_usable(&config, node)?;
+
         if self.run {
             let program = env::current_exe().unwrap_or_else(|_| "namingo-node".into());
             let id = node.to_string();
@@ -147,17 +149,6 @@ impl JoinArgs {
             );
         }
         print(&text);
-
-        let problems = check::problems(&joined.file, node);
-        if !problems.is_empty() {
-            let list = check::list(&problems);
-            if self.start {
-                return Err(FatalError::new(format!(
-                    "the node was not started; fix this, and repeat the command:{list}"
-                )));
-            }
-            print(&format!("Fix this before you start it:{list}"));
-        }
         Ok(())
     }
 
@@ -190,6 +181,24 @@ impl JoinArgs {
         let text = text.map_err(|error| FatalError::with_context(path.display(), error))?;
         text.parse::<JoinToken>().map_err(|error| FatalError::with_context(path.display(), error))
     }
+}
+
+/// A repeated command checks again, until the node has run. After that, a container must restart it in any case: a start
+/// repairs some damage, and goes on despite some problems.
+fn ensure_usable(config: &Path, node: u64) -> NodeResult {
+    let file = ClusterFile::load(config)?;
+    if check::has_run(&file, node) {
+        return Ok(());
+    }
+
+    let problems = check::problems(&file, node);
+    if problems.is_empty() {
+        return Ok(());
+    }
+    let list = check::list(&problems);
+    Err(FatalError::new(format!(
+        "node {node} has joined, but can't start yet; fix this, and repeat the command:{list}"
+    )))
 }
 
 /// Whether the package's service is here, and reads the file that `join` writes by default.

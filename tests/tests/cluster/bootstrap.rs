@@ -135,7 +135,6 @@ impl Machines {
             0,
             "To start it",
         );
-        assert!(!joined.contains("Fix this"), "{joined}");
         self.spawn(machine, joined.rsplit("  namingo-").next().unwrap())
     }
 
@@ -447,6 +446,22 @@ fn a_token_is_for_one_node_role_and_authority_and_works_once_until_it_expires() 
     let next = machines.token(3);
     join("d", &next, 0, "node 3 (edge)");
     join("e", &next, 1, "used already");
+}
+
+#[test]
+fn a_join_fails_until_the_node_can_start() {
+    let machines = Machines::new();
+    machines.init("--certificate ../tls.crt --certificate-key ../tls.key");
+    let _invitation = machines.invite("2 --init --no-backup");
+    let token = machines.token(2).encode();
+
+    for option in ["", "--start", "--run"] {
+        machines.run("b", &format!("node join {option} {token}"), 1, "has joined, but can't start yet");
+    }
+    assert!(!machines.path("b/systemctl.log").exists());
+
+    machines.write_certificate("tls", "epp.nic.xx");
+    machines.run("b", &format!("node join --start {token}"), 0, "Node 2 runs");
 }
 
 #[test]
