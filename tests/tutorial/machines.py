@@ -15,6 +15,8 @@ from typing import Self
 
 HERE = Path(__file__).resolve().parent
 TIMEOUT_S = 240
+# The numbers of the machines that the tutorials make edges.
+EDGES = [4, 5]
 ENVIRONMENT = {"PATH": "/mnt/bin:/usr/sbin:/usr/bin:/sbin:/bin", "HOME": "/root", "LANG": "C.UTF-8", "SSL_CERT_FILE": "/mnt/roots.pem"}
 # Nothing stays in the cache for long, so that every change is put to the test.
 RESOLVER = """

@@ -1,4 +1,4 @@
-"""Plays "One server" and "Grow to three servers", and what happens to that registry afterwards."""
+"""Plays "One server", "Grow to three servers" and "A production cluster", and what happens to that registry afterwards."""
 
 import re
 import time
@@ -6,8 +6,8 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from datetime import datetime
 
-from machines import Machine, wait_for
-from pages import FIRST_DAY, GROWTH, ONE_SERVER, explained_warnings
+from machines import EDGES, Machine, wait_for
+from pages import CLUSTER, FIRST_DAY, GROWTH, ONE_SERVER, explained_warnings
 from player import Player
 
 PAGE_SIZE = 4096
@@ -20,6 +20,20 @@ class NewTld(Player):
         self.play(ONE_SERVER, *FIRST_DAY, "Register a name")
         self.store_secrets()
         self.assert_working("server")
+
+    def cluster(self) -> None:
+        self.begin(1, 2, 3, 4, 5)
+        self.values["12345 13 2 DIGEST"] = self.world.host_domain("first.example")
+        self.play(CLUSTER, "Install", "Start the nodes")
+        self.one.run("mv /var/lib/namingo/recovery.keys /mnt/offline")
+        for number in EDGES:
+            self.machines[number].run("grep -E 'smtp|backup' /etc/namingo/cluster.toml", 1)
+
+        self.play(ONE_SERVER, *FIRST_DAY[FIRST_DAY.index("Create the TLD") :], "Register a name")
+        self.store_secrets()
+        self.play(CLUSTER, "Run a drill")
+        assert [member["role"] for member in self.status()["members"]] == ["voter"] * 3 + ["edge"] * 2
+        self.assert_working("cluster")
 
     def reboot(self) -> None:
         """The address comes late, and the backups' mount only after a registration."""

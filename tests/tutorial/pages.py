@@ -6,7 +6,8 @@ from dataclasses import dataclass
 from machines import HERE
 
 ONE_SERVER = "one-server"
-GROWTH = "production-cluster"
+CLUSTER = "production-cluster"
+GROWTH = "grow"
 MOVE = "../how-to/cut-over"
 GTLD = "gtld"
 ROUTINE = "../how-to/small-tld"

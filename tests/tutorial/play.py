@@ -1,8 +1,8 @@
 #!/usr/bin/env -S python3 -B -u
 """Plays the production tutorials as printed. `packaging/try --help` describes the steps.
 
-Without --work, the installation of packages and systemd have stand-ins, and only server, grow, lead, restore, rotate, move,
-gtld, icann, years and one_loss can run. NAMINGO_TUTORIAL_NAMES sets the size of the TLD in move and gtld.
+Without --work, the installation of packages and systemd have stand-ins, and only server, cluster, grow, lead, restore, rotate,
+move, gtld, icann, years and one_loss can run. NAMINGO_TUTORIAL_NAMES sets the size of the TLD in move and gtld.
 """
 
 import argparse
@@ -29,7 +29,7 @@ PROGRAMS = ["curl", "dig", "dnssec-signzone", "gpg", "ip", "kdig", "knotd", "nam
 # When this script ends, the kernel ends all that it has started.
 ISOLATED = ["unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"]
 STEPS = {
-    **dict.fromkeys(["server", "reboot", "grow", "damage", "outage", "lead", "restore", "rotate"], NewTld),
+    **dict.fromkeys(["server", "cluster", "reboot", "grow", "damage", "outage", "lead", "restore", "rotate"], NewTld),
     **dict.fromkeys(["years", "one_loss"], Years),
     **dict.fromkeys(["move", "nsd"], Takeover),
     **dict.fromkeys(["package", "upgrade", "reinstall"], Package),

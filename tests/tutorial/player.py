@@ -6,7 +6,7 @@ import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 
-from machines import Machine, finish, start, wait_for
+from machines import EDGES, Machine, finish, start, wait_for
 from pages import Command, Edit, read_steps
 from world import World, ask_for_ds
 
@@ -14,7 +14,7 @@ from world import World, ask_for_ds
 class Player:
     def __init__(self, machine: Callable[[int], Machine]) -> None:
         self.world = World()
-        self.machines = {number: machine(number) for number in [1, 2, 3, 4, 21, 22, 31, 41]}
+        self.machines = {number: machine(number) for number in [1, 2, 3, 4, 5, 21, 22, 31, 41]}
         self.one = self.machines[1]
         # what the reader puts in place of the tutorial's examples
         self.values: dict[str, str] = {}
@@ -76,7 +76,7 @@ class Player:
         machines = [self.machines[number] for number in command.machines]
         if command.text.startswith("apt install"):
             for machine in machines:
-                if "namingo_" in command.text and machine.number != 4:
+                if "namingo_" in command.text and machine.number not in EDGES:
                     machine.mount_backups()
                 machine.install(command.text)
         elif "cluster invite" in command.text:

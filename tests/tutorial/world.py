@@ -12,7 +12,7 @@ import struct
 import threading
 from pathlib import Path
 
-from machines import Machine, start, wait_for
+from machines import EDGES, Machine, start, wait_for
 
 IPV4_HOSTS = {"acme": 100, "sftp": 100, "old": 101, "smtp": 254}
 DUAL_STACK_HOSTS = {"root": 100, "ns1": 1, "ns2": 2, "ns3": 3, "server1": 1, "server2": 2, "server3": 3, "secondary": 53, "a": 103, "b": 103}
@@ -86,8 +86,7 @@ class World:
         self.publish("tld", [f"example. NS {server}.example.net." for server in servers] + [f"example. DS {record}" for record in ds])
 
     def point_services(self, numbers: list[int]) -> None:
-        """Machine 4 is an edge."""
-        names = {number: ["rdap", "whois"] + ["epp", "panel"] * (number != 4) for number in numbers}
+        names = {number: ["rdap", "whois"] + ["epp", "panel"] * (number not in EDGES) for number in numbers}
         self.publish("services", [f"{name}.example.net. A 192.0.2.{number}" for number in numbers for name in names[number]])
 
     def host_domain(self, name: str, records: str = "") -> str:

@@ -31,6 +31,11 @@ fn one_server_takes_nine_commands_grows_to_three_and_survives_losses_for_three_y
 }
 
 #[test]
+fn one_init_makes_three_voters_and_two_edges_that_pass_a_drill() {
+    play(&["cluster"]);
+}
+
+#[test]
 fn the_tutorial_takes_over_a_signed_tld_without_a_bogus_answer() {
     play(&["move"]);
 }
