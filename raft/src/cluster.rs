@@ -294,6 +294,10 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
         self.inner.inbox.is_receiving()
     }
 
+    pub fn network(&self) -> &N {
+        &self.inner.node.net
+    }
+
     /// The shortest recent round trip to a member, if it was ever reached.
     pub fn round_trip(&self, id: u64) -> Option<Duration> {
         self.inner.node.net.round_trip(id)

@@ -1,5 +1,6 @@
 //! This node among the others: their health, drains, the way of a write, and which voter should lead.
 
+mod certificates;
 mod leader_preference;
 mod metrics;
 mod orders;
@@ -33,6 +34,7 @@ pub struct Fleet {
     drills: Arc<DrillRunner>,
     file: ClusterFile,
     bootstrap: BootstrapManifest,
+    own_certificate: net::Fingerprint,
     state: Mutex<FleetState>,
 }
 
@@ -61,6 +63,7 @@ impl Fleet {
             drills: drills.clone(),
             file: file.clone(),
             bootstrap: bundle.manifest.clone(),
+            own_certificate: net::Fingerprint::of(bundle.credentials.certificate()),
             state: Mutex::new(FleetState {
                 query_rates,
                 load_rates,
@@ -73,6 +76,9 @@ impl Fleet {
         let dir = bundle.dir.join(&file.repository.name);
         tasks.spawn(resources::watch_disk_space(dir, fleet.readiness.clone()));
         tasks.spawn(fleet.clone().monitor(jobs.job_registry.clone()));
+        if fleet.section().role.holds_keys() {
+            tasks.spawn(fleet.clone().finish_renewals(jobs.clone()));
+        }
         if fleet.section().placement.prefer_leader {
             tasks.spawn(fleet.clone().reclaim_leadership(jobs.job_registry.clone()));
         }

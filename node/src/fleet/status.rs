@@ -97,6 +97,7 @@ impl Fleet {
             role: NodeRole::from(node.role).into(),
             addresses: addresses(self.cluster.address_of(id).as_ref().unwrap_or(&node.raft), reported),
             reachable: reported.is_some(),
+            has_revoked_certificate: reported.is_none() && self.has_revoked_certificate(id),
             label: self.label(id),
             round_trip_ms: reported.and(self.cluster.round_trip(id)).map(|it| it.as_millis() as u64),
             health: responses.health.clone(),

@@ -155,7 +155,7 @@ pub struct NodeRemoved {
     pub voters: Vec<u64>,
 }
 
-/// Revokes all certificates of a node except one.
+/// Gives a node a new certificate, and revokes its others.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CertifyNode {
@@ -163,8 +163,11 @@ pub struct CertifyNode {
     pub id: u64,
     /// The cluster whose authority issued it.
     pub cluster_id: String,
-    /// SHA-256 fingerprint of the certificate that stays valid: 64 hexadecimal digits, colons allowed.
+    /// SHA-256 fingerprint of the new certificate: 64 hexadecimal digits, colons allowed.
     pub certificate: String,
+    /// Revoke the others only once the node uses the new one, so that it is never cut off.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub routine: bool,
 }
 
 impl Workflow for CertifyNode {
@@ -173,11 +176,12 @@ impl Workflow for CertifyNode {
         let known = context.services().control.membership().await;
         known.ensure_cluster(&self.cluster_id)?;
         let certificate = parse_fingerprint(&self.certificate)?;
-        if known.leader == Some(id) && known.voters.len() > 1 {
+        if !self.routine && known.leader == Some(id) && known.voters.len() > 1 {
             return Err(ApiError::new(ApiErrorKind::Refused, "node_leads", leader_hint(id)));
         }
         let role = known.role(context, id).await?;
-        context.write(Command::NodeCertify(node::NodeCertify { id, role, certificate })).await?;
+        let step = if self.routine { node::CertifyStep::Offer } else { node::CertifyStep::Replace };
+        context.write(Command::NodeCertify(node::NodeCertify { id, role, certificate, step })).await?;
         Ok(NodeCertified { id })
     }
 }

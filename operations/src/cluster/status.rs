@@ -86,6 +86,9 @@ pub struct MemberStatus {
     pub addresses: BTreeMap<String, String>,
     /// Whether it answered this request.
     pub reachable: bool,
+    /// Whether it is silent because it still runs with a revoked certificate.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_revoked_certificate: bool,
     /// `serving`, `starting`, `drained`, `behind`, `stuck`, `no_certificate`, `disk_stalled`, `silent` or `unknown`.
     #[serde(default)]
     pub state: Open<MemberState>,

@@ -73,6 +73,9 @@ fn member(cluster: &ClusterStatus, member: &MemberStatus) -> Option<DoctorFindin
     let id = member.id;
     let subject = node_subject(id);
     Some(match member.state() {
+        MemberState::Silent if member.has_revoked_certificate => Nodes
+            .failure(&subject, format!("Node {id} still uses a revoked certificate."))
+            .with_step("Install the files that `cluster renew-certificate` wrote, and restart the node."),
         MemberState::Silent => {
             let at = member.addresses.get("raft").map(|address| format!(" at {address}")).unwrap_or_default();
             Nodes.failure(&subject, format!("Node {id} does not answer{at}.")).with_step(

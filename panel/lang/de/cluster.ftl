@@ -212,6 +212,7 @@ node-drained = in Wartung
 node-behind = im Rückstand
 node-stuck = hängt
 node-no-certificate = kein Zertifikat
+node-revoked-certificate = Zertifikat widerrufen
 node-disk-stalled = Festplatte hängt
 node-awaited = erwartet
 node-round-trip = Umlaufzeit

@@ -212,6 +212,7 @@ node-drained = drained
 node-behind = behind
 node-stuck = stuck
 node-no-certificate = no certificate
+node-revoked-certificate = certificate revoked
 node-disk-stalled = disk stalled
 node-awaited = awaited
 node-round-trip = Round trip

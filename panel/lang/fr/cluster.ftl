@@ -212,6 +212,7 @@ node-drained = en maintenance
 node-behind = en retard
 node-stuck = bloqué
 node-no-certificate = sans certificat
+node-revoked-certificate = certificat révoqué
 node-disk-stalled = disque bloqué
 node-awaited = attendu
 node-round-trip = Aller-retour

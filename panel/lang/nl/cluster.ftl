@@ -212,6 +212,7 @@ node-drained = in onderhoud
 node-behind = loopt achter
 node-stuck = vastgelopen
 node-no-certificate = geen certificaat
+node-revoked-certificate = certificaat ingetrokken
 node-disk-stalled = schijf vastgelopen
 node-awaited = verwacht
 node-round-trip = Retourtijd

@@ -60,7 +60,7 @@ async fn certifying_a_node_revokes_its_other_certificates() {
         let client = node.client.clone();
         let cluster_id = cluster_id.into();
         let certificate = certificate.into();
-        async move { client.call(&CertifyNode { id, cluster_id, certificate }).await }
+        async move { client.call(&CertifyNode { id, cluster_id, certificate, routine: false }).await }
     };
     let certificate = "00ff".repeat(16);
     assert_eq!(api_error(certify(2, "ff", &certificate).await).reason, "other_cluster");

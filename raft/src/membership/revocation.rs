@@ -18,9 +18,7 @@ pub fn check_certificate(store: &Store, id: u64, certificate: &[u8; 32]) -> Peer
 
 fn status_in(view: &View, id: u64, certificate: &[u8; 32]) -> Result<PeerCertificateStatus, StorageError> {
     Ok(match node::find(view, id)? {
-        Some(Node { certificate: Some(only), .. }) if only != *certificate => {
-            PeerCertificateStatus::Withdrawn
-        }
+        Some(node) if !node.accepts(certificate) => PeerCertificateStatus::Withdrawn,
         // a removed node can still connect while it is a member, because its vote may be needed
         Some(Node { state: NodeState::Removed, .. }) if !is_member(view, id)? => {
             PeerCertificateStatus::Removed

@@ -16,8 +16,19 @@ use crate::{
 };
 use dial::{LOOKUP_TIMEOUT, Resolver};
 use parking_lot::Mutex;
-use rustls::{ClientConfig, pki_types::ServerName};
-use std::{collections::BTreeMap, io, sync::Arc, time::Duration};
+use rustls::{
+    ClientConfig,
+    pki_types::{CertificateDer, ServerName},
+};
+use std::{
+    collections::BTreeMap,
+    io,
+    sync::{
+        Arc,
+        atomic::{AtomicBool, Ordering},
+    },
+    time::Duration,
+};
 use tokio::{
     net::TcpStream,
     sync::watch,
@@ -48,6 +59,10 @@ pub struct TlsNetwork {
 struct Peer {
     round_trip: Arc<RoundTrip>,
     lanes: BTreeMap<TrafficClass, Attempt>,
+    /// The one that it showed in the last handshake, even if that is revoked.
+    certificate: Option<CertificateDer<'static>>,
+    /// Whether it has said that this node's certificate is revoked.
+    has_refused: Arc<AtomicBool>,
 }
 
 /// The newest attempt to connect.
@@ -93,6 +108,26 @@ impl TlsNetwork {
     #[must_use]
     pub fn with_resolver(self, resolver: Resolver) -> TlsNetwork {
         TlsNetwork { resolver, ..self }
+    }
+
+    /// The certificate that a peer showed when this node last connected to it.
+    pub fn certificate_of(&self, peer: u64) -> Option<CertificateDer<'static>> {
+        self.peers.lock().get(&peer)?.certificate.clone()
+    }
+
+    /// Logs that a peer refuses this node's certificate. Each attempt to connect hears that again, so only the first counts.
+    fn revocation_logger(&self, peer: u64) -> impl FnOnce() + Send + use<> {
+        // A clone of the whole network would keep its connections open.
+        let has_refused = self.peers.lock().entry(peer).or_default().has_refused.clone();
+        move || {
+            if !has_refused.swap(true, Ordering::Relaxed) {
+                tracing::warn!(
+                    peer,
+                    "a peer says that this node's certificate is revoked; install the files that `cluster \
+                     renew-certificate` wrote, and restart this node"
+                );
+            }
+        }
     }
 
     /// The open connection, the handshake in progress, or a new one. A handshake has its own task, so it goes on when
@@ -148,16 +183,18 @@ impl TlsNetwork {
 
         let status = self.certificate_status.clone();
         let certificate = tls.peer_certificates().and_then(|chain| chain.first());
+        self.peers.lock().entry(to).or_default().certificate = certificate.map(|it| it.clone().into_owned());
         let Some(certificate) = certificate.filter(|it| status(to, it) != PeerCertificateStatus::Withdrawn)
         else {
             return Err(io::Error::new(io::ErrorKind::PermissionDenied, "its certificate was withdrawn"));
         };
         let certificate = certificate.clone().into_owned();
         let lost = async move { certificate_recheck::wait_until_revoked(&status, to, &certificate).await };
+        let on_revoked = self.revocation_logger(to);
         if simulated.is_zero() {
-            return Ok(Connection::run(stream, lane, round_trip, lost));
+            return Ok(Connection::run(stream, lane, round_trip, lost, on_revoked));
         }
-        Ok(Connection::run(simulated_distance::delay(stream, simulated), lane, round_trip, lost))
+        Ok(Connection::run(simulated_distance::delay(stream, simulated), lane, round_trip, lost, on_revoked))
     }
 }
 

@@ -75,9 +75,13 @@ impl Shared {
         self.closed.notify_one();
     }
 
-    async fn read_responses(&self, from: impl AsyncRead + Unpin) {
+    async fn read_responses(&self, from: impl AsyncRead + Unpin, on_revoked: impl FnOnce()) {
         let mut from = BufReader::new(from);
         while let Ok(Some(frame)) = frame::read_response(&mut from).await {
+            if frame.number == frame::REVOCATION_NOTICE {
+                return on_revoked();
+            }
+
             let now = Instant::now();
             let mut state = self.state.lock();
             let Some(sent) = state.unanswered.remove(&frame.number) else { continue };
@@ -95,12 +99,13 @@ impl Shared {
 
 impl Connection {
     /// Runs until either side closes the connection, or until `lost` resolves because the peer's certificate is no
-    /// longer accepted.
+    /// longer accepted. `on_revoked` is called if the peer says that of this node's certificate.
     pub(super) fn run(
         stream: impl AsyncRead + AsyncWrite + Send + 'static,
         lane: TrafficClass,
         round_trip: Arc<RoundTrip>,
         lost: impl Future<Output = PeerCertificateStatus> + Send + 'static,
+        on_revoked: impl FnOnce() + Send + 'static,
     ) -> Connection {
         let state =
             State { next_number: 0, unanswered: BTreeMap::new(), silent_since: None, is_closed: false };
@@ -117,7 +122,7 @@ impl Connection {
                 biased;
                 () = shared.closed.notified() => {}
                 status = lost => tracing::debug!(?status, "closed the connection to a peer"),
-                () = shared.read_responses(reader) => {}
+                () = shared.read_responses(reader, on_revoked) => {}
                 _ = &mut writing => {}
             }
             writing.abort();
@@ -208,7 +213,7 @@ mod tests {
             }
             std::future::pending::<()>().await;
         });
-        Connection::run(near, lane, Arc::default(), std::future::pending())
+        Connection::run(near, lane, Arc::default(), std::future::pending(), || ())
     }
 
     async fn answered(connection: &Connection, sizes: &[usize]) -> usize {

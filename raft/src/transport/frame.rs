@@ -11,6 +11,8 @@ use tokio::{
 pub(super) const FRAME_MAX: usize = 32 << 20;
 /// The longest payload of a response: enough for a list of all nodes.
 const RESPONSE_MAX: usize = 1 << 20;
+/// The number of a response to no request: the peer has revoked the caller's certificate. The last release ignores it.
+pub(super) const REVOCATION_NOTICE: u64 = u64::MAX;
 /// With this many calls in progress on a connection, one frame is usually followed by others at once.
 const BUSY_CALLS: usize = 8;
 

@@ -18,7 +18,7 @@ use std::{
     time::Duration,
 };
 use tokio::{
-    io::BufReader,
+    io::{AsyncWriteExt, BufReader},
     net::{TcpListener, TcpStream},
     sync::{Notify, Semaphore, mpsc},
     task::JoinSet,
@@ -37,6 +37,8 @@ const CONNECTIONS_PER_NODE: usize = 12;
 /// The most simultaneous handshakes. Until they end, they don't count as connections of a node.
 const HANDSHAKES_MAX: usize = 128;
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(3);
+/// How long a peer with a revoked certificate may take to hear of that, and to hang up.
+const NOTICE_TIMEOUT: Duration = Duration::from_secs(1);
 /// Pause after accepting a connection failed, for example because there were no file descriptors.
 const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
 
@@ -219,6 +221,7 @@ impl PeerAcceptor {
                 if (self.certificate_status)(id, &certificate) == PeerCertificateStatus::Withdrawn =>
             {
                 tracing::debug!(%address, node = id, "refused a withdrawn certificate");
+                drop(timeout(NOTICE_TIMEOUT, send_revocation_notice(&mut stream)).await);
                 Err(io::Error::from(io::ErrorKind::PermissionDenied))
             }
             Some((id, certificate)) => Ok((id, certificate, stream)),
@@ -228,6 +231,15 @@ impl PeerAcceptor {
             }
         }
     }
+}
+
+/// The node may have been down when its certificate was revoked, and has no other way to learn of it.
+async fn send_revocation_notice(stream: &mut TlsStream<PeerSocket>) -> io::Result<()> {
+    frame::write(stream, &Frame { number: frame::REVOCATION_NOTICE, payload: Vec::new() }).await?;
+    stream.shutdown().await?;
+    // Closing with unread requests would reset the connection, and could lose the notice.
+    tokio::io::copy(stream, &mut tokio::io::sink()).await?;
+    Ok(())
 }
 
 /// Tells the service that a peer is connected, until it is dropped.

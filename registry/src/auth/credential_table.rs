@@ -44,7 +44,7 @@ words! {
         CloseRequester = "`disclosure account close`",
         RemoveAllocationToken = "`token remove`",
         RemoveProvider = "`zone provider remove`",
-        RenewNodeCertificate = "`cluster renew-certificate`",
+        RenewNodeCertificate = "`cluster renew-certificate --stolen`",
         RemoveNode = "`cluster remove-node`",
     }
 }

@@ -19,7 +19,7 @@ use registry::{
     },
     cluster::{
         drill_results::{Drill, DrillRecord},
-        node::{NodeRole, NodeState},
+        node::{CertifyStep, NodeRole, NodeState},
         test_clock::ClockAdvance,
     },
     contact::{ContactDelete, ContactReveal, ContactTransfer, ValueHash},
@@ -463,6 +463,8 @@ pinned! { stages EpochStage {
 pinned! { node_roles NodeRole { Voter, Standby, Edge } }
 
 pinned! { node_states NodeState { Allocated, Removed } }
+
+pinned! { certify_steps CertifyStep { Replace, Offer, Confirm } }
 
 pinned! { outcomes Outcome {
     Done = Outcome::Done(Reply::Ok),

@@ -110,6 +110,25 @@ impl Thief {
     }
 }
 
+fn renew_certificate(registry: &TestCluster, node: u64, options: &[&str]) {
+    let config = format!("--config={}", registry.data_dir.join("cluster.toml").display());
+    let id = node.to_string();
+    let output = registry
+        .admin(1, &[&["cluster", "renew-certificate", id.as_str(), config.as_str()][..], options].concat());
+    assert!(output.contains(&format!("node-{node}-renewed")), "{output}");
+}
+
+/// Does what the output of the renewal says.
+fn restart_with_new_certificate(registry: &mut TestCluster, node: u64) {
+    registry.kill(node);
+    let renewed = registry.data_dir.join(format!("node-{node}-renewed"));
+    for file in ["node.crt", "node.key"] {
+        fs::rename(renewed.join(file), registry.node_dir(node).join(file)).unwrap();
+    }
+    fs::remove_dir_all(&renewed).unwrap();
+    registry.start_node(node);
+}
+
 #[test]
 fn stolen_key_is_refused_after_rekey_or_removal() {
     let mut registry = TestCluster::start(3, 1);
@@ -118,20 +137,24 @@ fn stolen_key_is_refused_after_rekey_or_removal() {
     let thief = Thief::with(NodeBundle::load(&dir, edge).unwrap());
     assert!((1..=3).all(|node| thief.is_accepted(&registry, node)), "an edge may ask that");
 
-    let config = registry.data_dir.join("cluster.toml");
-    let renew = ["cluster", "renew-certificate", "4", "--config", config.to_str().unwrap()];
-    let output = registry.admin(1, &renew);
-    assert!(output.contains("node-4-renewed"), "{output}");
+    renew_certificate(&registry, edge, &["--stolen"]);
     thief.wait_locked_out(&registry);
+    registry.wait_until("the status says why the edge is silent", || {
+        registry.admin(1, &["cluster", "status"]).contains("node 4 is silent: its certificate is revoked")
+    });
+    registry.wait_until("the edge's log says why", || {
+        registry.admin(edge, &["cluster", "status"]);
+        registry.log().contains("this node's certificate is revoked")
+    });
+    restart_with_new_certificate(&mut registry, edge);
 
-    // Do what the command's output says.
-    registry.kill(edge);
-    let renewed = registry.data_dir.join("node-4-renewed");
-    for file in ["node.crt", "node.key"] {
-        fs::rename(renewed.join(file), dir.join(file)).unwrap();
-    }
-    fs::remove_dir_all(&renewed).unwrap();
-    registry.start_node(edge);
+    // A routine renewal leaves the certificate valid until the node has the next one.
+    let former = Thief::with(NodeBundle::load(&dir, edge).unwrap());
+    renew_certificate(&registry, edge, &[]);
+    assert!(former.is_accepted(&registry, 1));
+    restart_with_new_certificate(&mut registry, edge);
+    former.wait_locked_out(&registry);
+
     let mut session = registry.session(1, "alpha");
     session.register("after-the-theft.example");
     let name = ["after-the-theft.example".to_owned()];

@@ -99,6 +99,9 @@ pub struct RenewCertificateArgs {
     /// The node
     #[arg(value_name = "N")]
     id: u64,
+    /// Somebody may have its key: revoke the old certificates at once
+    #[arg(long)]
+    stolen: bool,
     #[arg(long, value_name = "FILE", help = CONFIG_HELP)]
     config: Option<PathBuf>,
 }
@@ -204,10 +207,15 @@ impl RenewCertificateArgs {
             id: self.id,
             cluster_id: renewal.cluster_id().to_owned(),
             certificate: renewal.fingerprint().to_owned(),
+            routine: !self.stolen,
         };
         call_any_node(target, &renewal.data_dir(), renewal.nodes(), &certify).await?;
         let created = renewal.complete().map_err(failed)?;
-        CommandOutput::new(&RenewReport { id: created.id, written: &created.written }, created.to_string())
+
+        let when = if self.stolen { "from now on" } else { "once it runs with this one" };
+        let text =
+            format!("Node {} has a new certificate. Its old ones are refused {when}.\n{created}", self.id);
+        CommandOutput::new(&RenewReport { id: created.id, written: &created.written }, text)
     }
 }
 

@@ -154,14 +154,15 @@ pub enum ClusterCommand {
         namingo-admin cluster replace-node 2\n  \
         namingo-admin cluster replace-node 2 --config cluster.toml --yes")]
     ReplaceNode(ReplaceNodeArgs),
-    /// Give a node a new certificate and revoke its old ones, for example after its key was copied.
+    /// Give a node a new certificate. Its old ones are revoked once it runs with that.
     ///
-    /// Run this on the machine with the certificate authority (data_dir/ca). Every node refuses the old certificate
-    /// within a second, on open connections too. The node is cut off until it runs with the new one. If it leads, move
-    /// leadership first.
+    /// Run this on the machine with the certificate authority (data_dir/ca).
+    ///
+    /// With --stolen, every node refuses the old certificate within a second, on open connections too. The node is then
+    /// cut off until it runs with the new one. If it leads, move leadership first.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin cluster renew-certificate 4 --config cluster.toml\n  \
-        namingo-admin --endpoint https://192.0.2.1:7091 cluster renew-certificate 4")]
+        namingo-admin --endpoint https://192.0.2.1:7091 cluster renew-certificate 4 --stolen")]
     RenewCertificate(membership::RenewCertificateArgs),
     /// Enable the features of a new version, once every node runs it.
     ///

@@ -167,7 +167,7 @@ fn render_status(status: &ClusterStatus) -> String {
 fn render_problems(status: &ClusterStatus) -> String {
     let mut out = String::new();
     for member in &status.members {
-        if let Some(problem) = problem(member.state()) {
+        if let Some(problem) = problem(member) {
             let _ = writeln!(out, "node {} {problem}", member.id);
         }
         if let Some(reason) = status.promotion_delay(member) {
@@ -207,8 +207,8 @@ fn render_problems(status: &ClusterStatus) -> String {
     out
 }
 
-fn problem(state: MemberState) -> Option<&'static str> {
-    Some(match state {
+fn problem(member: &MemberStatus) -> Option<&'static str> {
+    Some(match member.state() {
         MemberState::Serving | MemberState::Unknown => return None,
         // It has its own line, with the figure.
         MemberState::DiskStalled => return None,
@@ -217,6 +217,9 @@ fn problem(state: MemberState) -> Option<&'static str> {
         MemberState::Behind => "is behind: it is catching up, and may deny registered names",
         MemberState::Stuck => "is stuck: it gets no new data, and may deny registered names",
         MemberState::NoCertificate => "has no valid certificate for RDAP",
+        MemberState::Silent if member.has_revoked_certificate => {
+            "is silent: its certificate is revoked, so restart it with its new one"
+        }
         MemberState::Silent => "is silent",
     })
 }

@@ -1,7 +1,7 @@
 //! `cluster renew-certificate`: a new certificate and key for an existing node, for example if its key was copied.
 //!
-//! The files are staged first, and moved into place only after the cluster has revoked the node's other certificates.
-//! Without that step nobody would accept the new one. The caller sends that command to the cluster.
+//! The files are staged first, and moved into place only after the cluster has accepted the new certificate. The caller
+//! sends that command to the cluster.
 
 use crate::{
     BundleError, CertificateSubject, ClusterFile, InitError, PeerIdentity, ProvisionError, TlsCredentials,
@@ -104,7 +104,6 @@ impl fmt::Display for RenewedCertificate {
         let RenewedCertificate { id, written } = self;
         let certificate = paths::NODE_CERTIFICATE;
         let key = paths::NODE_KEY;
-        writeln!(f, "Node {id} has a new certificate. Its old ones are refused from now on.")?;
         writeln!(
             f,
             "Move {certificate} and {key} from {} to the directory of node {id}. Keep",

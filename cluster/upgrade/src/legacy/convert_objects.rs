@@ -46,7 +46,7 @@ pub fn objects(from: &View, to: &Store) -> Result<(), StorageError> {
     for_each(to, from.range(&old::HOST, ..), |tx, (id, old)| insert_host(tx, id, old))?;
     for_each(to, from.range(&old::DOMAIN, ..), |tx, (name, old)| insert_domain(tx, name, old))?;
     for_each(to, from.range(&old::NODE, ..), |tx, (id, old::Node { role, state })| {
-        tx.insert(&NODE, &id, &Node { role, state, certificate: None })
+        tx.insert(&NODE, &id, &Node::new(role, state))
     })?;
 
     copy_table(from, to, &REGISTRAR_HANDLE)?;

@@ -57,6 +57,9 @@ fn state_style(member: &MemberStatus) -> (Severity, Shape, &'static str) {
         MemberState::Stuck => (Severity::Error, Shape::Square, "node-stuck"),
         MemberState::NoCertificate => (Severity::Warn, Shape::Triangle, "node-no-certificate"),
         MemberState::DiskStalled => (Severity::Error, Shape::Square, "node-disk-stalled"),
+        MemberState::Silent if member.has_revoked_certificate => {
+            (Severity::Error, Shape::Square, "node-revoked-certificate")
+        }
         MemberState::Silent => (Severity::Error, Shape::Square, "no-answer"),
         MemberState::Unknown => (Severity::Idle, Shape::Ring, "not-known"),
     }

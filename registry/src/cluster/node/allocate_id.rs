@@ -31,7 +31,7 @@ impl Rule for NodeAllocate {
         if id > ID_MAX {
             return Err(invalid(id, format!("is beyond {ID_MAX}, the highest number of a node")));
         }
-        ctx.insert(&NODE, &id, &Node { role: self.role, state: NodeState::Allocated, certificate: None })?;
+        ctx.insert(&NODE, &id, &Node::new(self.role, NodeState::Allocated))?;
         Ok(Reply::NodeAllocated { id })
     }
 }

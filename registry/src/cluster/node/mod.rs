@@ -11,7 +11,7 @@ mod pin_certificate;
 mod remove;
 
 pub use allocate_id::NodeAllocate;
-pub use pin_certificate::NodeCertify;
+pub use pin_certificate::{CertifyStep, NodeCertify};
 pub use remove::NodeRemove;
 
 use crate::engine::{
@@ -55,9 +55,24 @@ pub struct Node {
     pub state: NodeState,
     /// SHA-256 of the only certificate (DER) accepted for it; `None`: any that the cluster's authority issued to it.
     pub certificate: Option<[u8; 32]>,
+    /// SHA-256 of a new certificate that is accepted too, and that the node doesn't use yet.
+    #[serde(with = "storage::Since::<10>")]
+    pub next_certificate: Option<[u8; 32]>,
 }
 
 impl Record for Node {}
+
+impl Node {
+    pub fn new(role: NodeRole, state: NodeState) -> Node {
+        Node { role, state, certificate: None, next_certificate: None }
+    }
+
+    /// Whether a certificate that the cluster's authority has issued to this node is still valid.
+    pub fn accepts(&self, certificate: &[u8; 32]) -> bool {
+        self.certificate.is_none_or(|only| only == *certificate)
+            || self.next_certificate == Some(*certificate)
+    }
+}
 
 pub fn find(db: &impl Read, id: u64) -> Result<Option<Node>, StorageError> {
     db.get(&NODE, &id)
@@ -100,7 +115,7 @@ fn update(
             ctx.emit(Event::Node(old));
         }
         None => {
-            ctx.insert(&NODE, &id, &change(Node { role, state: NodeState::Allocated, certificate: None }))?;
+            ctx.insert(&NODE, &id, &change(Node::new(role, NodeState::Allocated)))?;
         }
     }
     Ok(Reply::Ok)

@@ -1,4 +1,4 @@
-//! Certifies a node again. From then on only the new certificate is accepted for it, so a copy of the old key is
+//! Certifies a node again. In the end only the new certificate is accepted for it, so a copy of the old key is
 //! useless.
 
 use super::{Node, NodeRole, update};
@@ -9,14 +9,28 @@ use crate::engine::{
 };
 use serde::{Deserialize, Serialize};
 
-/// Revokes all certificates of a node except one.
+/// Gives a node a new certificate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeCertify {
     pub id: u64,
     /// The node's role in membership. This is needed because the initial nodes have no row.
     pub role: NodeRole,
-    /// SHA-256 of the certificate that stays valid (DER).
+    /// SHA-256 of the new certificate (DER).
     pub certificate: [u8; 32],
+    #[serde(with = "storage::Since::<10>")]
+    pub step: CertifyStep,
+}
+
+/// What happens to the node's other certificates. The order is replicated: append only.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum CertifyStep {
+    /// They are revoked.
+    #[default]
+    Replace,
+    /// The one in use stays valid beside the new one.
+    Offer,
+    /// They are revoked if the new one is still the offered one. A late confirmation must not undo a replacement.
+    Confirm,
 }
 
 impl Rule for NodeCertify {
@@ -25,9 +39,15 @@ impl Rule for NodeCertify {
     }
 
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
-        update(ctx, self.id, self.role, "is removed", |node| Node {
-            certificate: Some(self.certificate),
-            ..node
+        update(ctx, self.id, self.role, "is removed", |node| {
+            let new = Some(self.certificate);
+            match self.step {
+                CertifyStep::Offer => Node { next_certificate: new, ..node },
+                CertifyStep::Confirm if node.next_certificate != new => node,
+                CertifyStep::Replace | CertifyStep::Confirm => {
+                    Node { certificate: new, next_certificate: None, ..node }
+                }
+            }
         })
     }
 }

@@ -6,7 +6,7 @@ use registry::{
     Command, Outcome, Refusal, Reply,
     cluster::{
         node,
-        node::{Node, NodeAllocate, NodeCertify, NodeRemove, NodeRole, NodeState},
+        node::{CertifyStep, Node, NodeAllocate, NodeCertify, NodeRemove, NodeRole, NodeState},
     },
     engine::feature_level,
 };
@@ -21,7 +21,11 @@ pub fn remove(id: u64) -> Command {
 }
 
 pub fn certify(id: u64, byte: u8) -> Command {
-    Command::NodeCertify(NodeCertify { id, role: NodeRole::Edge, certificate: [byte; 32] })
+    certify_step(id, byte, CertifyStep::Replace)
+}
+
+fn certify_step(id: u64, byte: u8, step: CertifyStep) -> Command {
+    Command::NodeCertify(NodeCertify { id, role: NodeRole::Edge, certificate: [byte; 32], step })
 }
 
 fn allocated(fixture: &Fixture, role: NodeRole, at_least: u64) -> u64 {
@@ -40,8 +44,8 @@ fn a_number_is_one_more_than_all_before_and_keeps_its_role() {
     assert_eq!(allocated(&fixture, NodeRole::Standby, 3), 6);
     assert_eq!(allocated(&fixture, NodeRole::Standby, 9), 10);
     let at = |id| node::find(&fixture.view(), id).unwrap();
-    assert_eq!(at(4), Some(Node { role: NodeRole::Edge, state: NodeState::Allocated, certificate: None }));
-    assert_eq!(at(5), Some(Node { role: NodeRole::Voter, state: NodeState::Removed, certificate: None }));
+    assert_eq!(at(4), Some(Node::new(NodeRole::Edge, NodeState::Allocated)));
+    assert_eq!(at(5), Some(Node::new(NodeRole::Voter, NodeState::Removed)));
     assert_eq!(at(1), None);
 }
 
@@ -88,6 +92,26 @@ fn only_the_newest_certificate_of_a_node_is_valid() {
         assert_eq!(fixture.refused(&operator(), certify(nobody, 9)).reason(), "node_invalid");
     }
     assert_eq!(known(id).and_then(|node| node.certificate), Some([8; 32]), "a refusal writes nothing");
+}
+
+#[test]
+fn an_offered_certificate_is_valid_beside_the_old_one_until_it_is_confirmed_or_replaced() {
+    let fixture = Fixture::new();
+    for (byte, step, expected) in [
+        (1, CertifyStep::Replace, vec![1]),
+        (2, CertifyStep::Offer, vec![1, 2]),
+        (3, CertifyStep::Offer, vec![1, 3]),
+        (2, CertifyStep::Confirm, vec![1, 3]),
+        (3, CertifyStep::Confirm, vec![3]),
+        (4, CertifyStep::Offer, vec![3, 4]),
+        (5, CertifyStep::Replace, vec![5]),
+        (4, CertifyStep::Confirm, vec![5]),
+    ] {
+        fixture.operate(certify_step(2, byte, step));
+        let node = node::find(&fixture.view(), 2).unwrap().unwrap();
+        let accepted = Vec::from_iter((1..=5).filter(|byte| node.accepts(&[*byte; 32])));
+        assert_eq!(accepted, expected, "after {step:?} of {byte}");
+    }
 }
 
 #[test]

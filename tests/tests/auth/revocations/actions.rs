@@ -11,7 +11,7 @@ use registry::{
         sign_in::UserInvite,
     },
     billing::{TokenHash, TokenRemove},
-    cluster::node::{NodeCertify, NodeRemove, NodeRole},
+    cluster::node::{CertifyStep, NodeCertify, NodeRemove, NodeRole},
     crypto::seal::Sealed,
     disclosure::{RequesterClose, RequesterToken},
     key_rotation::{AuthInfoUnset, KeyRetire},
@@ -82,7 +82,12 @@ impl Scenario {
             RemoveAllocationToken => vec![Command::TokenRemove(TokenRemove { hash: TokenHash::new("open") })],
             RemoveProvider => vec![Command::ProviderRemove(ProviderRemove { name: "quay".into() })],
             RenewNodeCertificate => {
-                vec![Command::NodeCertify(NodeCertify { id: 3, role: NodeRole::Voter, certificate: [6; 32] })]
+                vec![Command::NodeCertify(NodeCertify {
+                    id: 3,
+                    role: NodeRole::Voter,
+                    certificate: [6; 32],
+                    step: CertifyStep::Replace,
+                })]
             }
             RemoveNode => vec![Command::NodeRemove(NodeRemove::new(3, NodeRole::Voter))],
         };

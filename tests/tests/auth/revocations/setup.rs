@@ -17,7 +17,7 @@ use registry::{
         },
     },
     billing::{TokenCreate, TokenHash, TokenTerms},
-    cluster::node::{NodeCertify, NodeRole},
+    cluster::node::{CertifyStep, NodeCertify, NodeRole},
     contact::{Contact, ContactData},
     crypto::{
         document::{Document, Person},
@@ -317,6 +317,7 @@ fn add_services(fixture: &Fixture) {
         id: 3,
         role: NodeRole::Voter,
         certificate: NODE_CERTIFICATE,
+        step: CertifyStep::Replace,
     }));
 }
 
