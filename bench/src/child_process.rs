@@ -2,6 +2,7 @@
 //! latest when its handle is dropped.
 
 use ::tests::test_cluster::is_ready;
+use parking_lot::Mutex;
 use rustix::process::{Pid, Signal, kill_process};
 use std::{
     env,
@@ -10,7 +11,6 @@ use std::{
     net::SocketAddr,
     path::{Path, PathBuf},
     process::{Child, Command, Stdio},
-    sync::OnceLock,
     thread::sleep,
     time::{Duration, Instant},
 };
@@ -22,8 +22,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(5);
 const READY_TIMEOUT: Duration = Duration::from_hours(1);
 const READY_POLL_INTERVAL: Duration = Duration::from_millis(50);
 
-/// The directory of `--programs`.
-pub static PROGRAMS: OnceLock<PathBuf> = OnceLock::new();
+static PROGRAMS: Mutex<Option<PathBuf>> = Mutex::new(None);
 
 /// A running program.
 pub struct ChildProcess {
@@ -31,12 +30,17 @@ pub struct ChildProcess {
     log: PathBuf,
 }
 
-/// The path of another program of this project, in [`PROGRAMS`] or else in the same directory as this one.
+/// Takes the programs of this project from this directory from now on.
+pub fn use_programs(dir: &Path) {
+    *PROGRAMS.lock() = Some(dir.to_owned());
+}
+
+/// The path of another program of this project: see [`use_programs`], or else in the same directory as this one.
 ///
 /// # Errors
 /// It was not built. The message tells how to build it.
 pub fn sibling_binary(name: &str) -> Result<PathBuf, Box<dyn Error>> {
-    let path = match PROGRAMS.get() {
+    let path = match PROGRAMS.lock().as_ref() {
         Some(dir) => dir.join(name),
         None => env::current_exe()?.with_file_name(name),
     };

@@ -11,6 +11,7 @@ mod compare;
 mod create_registrars;
 mod dev_cluster;
 mod distant_snapshot;
+mod edges;
 mod endpoints;
 mod epp_log;
 mod etcd_cluster;
@@ -103,6 +104,9 @@ enum Benchmark {
     /// Nodes across the world: creates against etcd, the lag and cost of edges, and catching up; needs root
     #[command(after_help = "Example:\n  bench world creates lag")]
     World(world::Settings),
+    /// The edges of two versions in turns: their files, memory, join, RDAP and lag, and what they cost creates
+    #[command(after_help = "Example:\n  bench edges old/bin target/release --names 100000")]
+    Edges(edges::Settings),
     /// The network of `world` without nodes; obeys the lines `cut N` and `restore N` until its input ends; needs root
     #[command(after_help = "Example:\n  bench world-network")]
     WorldNetwork,
@@ -120,7 +124,7 @@ enum Benchmark {
 fn main() -> ExitCode {
     let Arguments { what, programs } = Arguments::parse();
     if let Some(dir) = programs {
-        child_process::PROGRAMS.get_or_init(|| dir);
+        child_process::use_programs(&dir);
     }
 
     let done = match what {
@@ -139,6 +143,7 @@ fn main() -> ExitCode {
         Benchmark::Sick(settings) => settings.run(),
         Benchmark::DistantSnapshot(settings) => settings.run(),
         Benchmark::World(settings) => settings.run(),
+        Benchmark::Edges(settings) => settings.run(),
         Benchmark::WorldNetwork => world::network::serve(),
         Benchmark::Budget(settings) => settings.run(),
         Benchmark::National(settings) => settings.run(),

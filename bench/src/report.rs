@@ -95,7 +95,7 @@ impl ReportRow {
 }
 
 /// Zero if there are no figures.
-fn median(mut figures: Vec<f64>) -> f64 {
+pub fn median(mut figures: Vec<f64>) -> f64 {
     figures.sort_by(f64::total_cmp);
     match figures.len() {
         0 => 0.0,

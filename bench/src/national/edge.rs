@@ -9,7 +9,7 @@ use crate::{
 use serde_json::{Value, json};
 use std::{
     error::Error,
-    fs,
+    fs, io,
     net::SocketAddr,
     path::{Path, PathBuf},
     sync::{
@@ -43,7 +43,8 @@ impl Edge {
     pub fn join(site: &mut Site, memory_mib: u32) -> Result<Edge, Box<dyn Error>> {
         let folder = site.dev.data_dir.with_extension("edge");
         if !folder.exists() {
-            prepare(site, &folder, memory_mib)?;
+            let id = edge_id(site);
+            prepare(site, &folder, id, memory_mib)?;
         }
 
         let started = Instant::now();
@@ -72,9 +73,8 @@ impl Edge {
 
         self.is_done.store(true, Ordering::Relaxed);
         let queries = self.queries.join().map_err(|_| "the thread of the queries failed")??;
-        let log = fs::read_to_string(self.folder.join("log"))?;
         let figures = json!({
-            "snapshots": log.matches("receiving a snapshot").count(),
+            "snapshots": count_snapshots(&self.folder)?,
             "joined_s": self.joined_s,
             "joined_mib": self.joined_mib,
             "peak_mib": peak_mib(&self.program),
@@ -86,6 +86,11 @@ impl Edge {
         fs::remove_dir_all(&self.folder)?;
         Ok(figures)
     }
+}
+
+/// How many the edge in this folder has begun to receive since its start.
+pub fn count_snapshots(folder: &Path) -> io::Result<usize> {
+    Ok(fs::read_to_string(folder.join("log"))?.matches("receiving a snapshot").count())
 }
 
 fn edge_id(site: &Site) -> u16 {
@@ -107,20 +112,20 @@ fn has_equal_digest(site: &mut Site) -> Result<bool, Box<dyn Error>> {
 }
 
 /// The edge gets a folder and a file of its own, because `dev` would refuse a file with another node.
-fn prepare(site: &mut Site, folder: &Path, memory_mib: u32) -> Result<(), Box<dyn Error>> {
+pub fn prepare(site: &mut Site, folder: &Path, id: u16, memory_mib: u32) -> Result<(), Box<dyn Error>> {
     let data_dir = site.dev.data_dir.canonicalize()?;
     let config = data_dir.join("edge.toml");
     fs::copy(data_dir.join("cluster.toml"), &config)?;
     let mut line = format!("cluster add-node --role edge --config={}", config.display());
     for (service, port) in PORTS {
-        line += &format!(" --{service}={}", site.dev.endpoints.node(edge_id(site), port)?);
+        line += &format!(" --{service}={}", site.dev.endpoints.node(id, port)?);
     }
     site.admin(&line)?;
 
     fs::create_dir(folder)?;
-    let text = super::site::with_memory(&fs::read_to_string(config)?, edge_id(site), memory_mib);
+    let text = super::site::with_memory(&fs::read_to_string(config)?, id, memory_mib);
     fs::write(folder.join("cluster.toml"), text)?;
-    let bundle = format!("node-{}", edge_id(site));
+    let bundle = format!("node-{id}");
     Ok(fs::rename(data_dir.join(&bundle), folder.join(bundle))?)
 }
 

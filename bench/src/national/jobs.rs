@@ -75,20 +75,29 @@ pub fn import(site: &mut Site) -> BenchResult {
     ensure_equal("refused objects", result["refused"].as_u64(), Some(0))
 }
 
-pub fn zone(site: &mut Site) -> BenchResult {
-    let names = site.population.names;
+/// Finishes the import, and waits for its zone.
+pub fn publish(site: &mut Site) -> BenchResult {
+    // 0.9.0 neither needs nor knows this switch.
+    let has_force = site.count_lines("import finish --help", |line| line.contains("--force"))? > 0;
+    let force = if has_force { " --force" } else { "" };
     // It fails if an interrupted run has finished the import. If it fails otherwise, the zone gets no names.
-    site.try_admin("import finish 1 --force --reason measurement")?;
+    site.try_admin(&format!("import finish 1{force} --reason measurement"))?;
+
+    let names = site.population.names;
     wait_for_count("delegations", names, || {
         let zones = site.json("zone status")?;
         // A zone can have all its delegations one batch before it has its serial.
         let is_served = |zone: &&Value| zone["state"] == "published" && zone["rebuilding"].is_null();
         let zone = items(&zones).filter(is_served).find(|zone| zone["zone"] == "land");
         Ok(zone.and_then(|zone| zone["delegations"].as_u64()).unwrap_or(0))
-    })?;
+    })
+}
+
+pub fn zone(site: &mut Site) -> BenchResult {
+    publish(site)?;
     let records =
         site.count_lines("zone export land", |line| line.starts_with('n') && line.contains(" NS "))?;
-    ensure_equal("NS records", records, 2 * names)
+    ensure_equal("NS records", records, 2 * site.population.names)
 }
 
 /// Also makes the update that the journal must find after the renewals.
@@ -141,15 +150,19 @@ fn ledger_entries(site: &mut Site) -> Result<u64, Box<dyn Error>> {
     Ok(items(&accounts).filter_map(|account| account["entries"].as_u64()).sum())
 }
 
-/// Returns in the middle of the first month's renewals, which are a twentieth of all. The result moves the clock.
-pub fn begin_renewals(site: &mut Site) -> Result<ChildProcess, Box<dyn Error>> {
+pub fn open_accounts(site: &mut Site) -> BenchResult {
     let population = site.population;
     for handle in population.handles() {
         site.admin(&format!("billing account {handle} EUR --limit {}.00", population.names * PRICE))?;
     }
+    Ok(())
+}
 
+/// Returns in the middle of the first month's renewals, which are a twentieth of all. The result moves the clock.
+pub fn begin_renewals(site: &mut Site) -> Result<ChildProcess, Box<dyn Error>> {
+    open_accounts(site)?;
     let advance = site.spawn_admin("clock advance 2mo")?;
-    let half = population.names / 40;
+    let half = site.population.names / 40;
     wait_for_count("the first renewals", half, || Ok(ledger_entries(site)?.min(half)))?;
     Ok(advance)
 }

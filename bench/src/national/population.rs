@@ -1,6 +1,6 @@
 //! What the registry is built from, and so what each answer must be.
 
-use crate::load_subcommands::BenchResult;
+use crate::{load_subcommands::BenchResult, name_generator::label};
 use durable::FileWriter;
 use std::{
     io::{self, BufWriter, Write},
@@ -32,12 +32,23 @@ pub struct Population {
     /// Whether the names expire at random times, instead of on one day of each month.
     #[arg(skip)]
     is_scattered: bool,
+    /// Whether the names have the labels that the load generators query, instead of numbers.
+    #[arg(skip)]
+    is_queried: bool,
 }
 
 impl Population {
     /// Nearly all names belong to the large registrar, and their renewals come in random order.
     pub fn scattered(names: u64) -> Population {
-        Population { names, registrars: 3, large_percent: 90, is_scattered: true }
+        Population { names, registrars: 3, large_percent: 90, is_scattered: true, is_queried: false }
+    }
+
+    pub fn queried(names: u64) -> Population {
+        Population { names, registrars: 20, large_percent: 30, is_scattered: false, is_queried: true }
+    }
+
+    fn label(self, n: u64) -> String {
+        if self.is_queried { String::from_utf8_lossy(&label(n)).into_owned() } else { format!("n{n}") }
     }
 
     pub fn validate(self) -> BenchResult {
@@ -123,9 +134,10 @@ impl Population {
             let (handle, registrant, expiry) = self.domain(n);
             contact(&registrant, &handle)?;
             let servers = format!("ns1.{handle}.invalid ns2.{handle}.invalid");
+            let label = self.label(n);
             writeln!(
                 domains,
-                "n{n}.land,{expiry},{handle},2020-01-01,{registrant},{registrant},tech-{handle},{servers}"
+                "{label}.land,{expiry},{handle},2020-01-01,{registrant},{registrant},tech-{handle},{servers}"
             )?;
         }
 

@@ -8,6 +8,8 @@ mod edges;
 pub mod network;
 mod reads;
 
+pub use edges::watch;
+
 use crate::{child_process::sibling_binary, load_subcommands::BenchResult};
 use serde::Serialize;
 use std::error::Error;
