@@ -3,8 +3,8 @@
 use crate::support::{BY_NUMBER, CACHE, LOCAL, NAMES, TABLES, flush_all, options, text, write_names};
 use std::{io, sync::Arc, time::Duration};
 use storage::{
-    Disk, FlushOutcome, Read, SimDisk, SnapshotError, StateHeader, Store, StoreOptions, Table, View,
-    compute_digest, verify_digest,
+    DeriveRows, Disk, FlushOutcome, Read, SimDisk, SnapshotError, StateHeader, Store, StoreOptions, Table,
+    View, compute_digest, verify_digest,
 };
 use test_support::{Deadline, TIMEOUT};
 
@@ -370,4 +370,37 @@ fn a_snapshot_without_disk_space_is_refused_and_deleted() {
     }
     disk.heal();
     assert!(matches!(flusher.join().unwrap(), FlushOutcome::Done { .. }));
+}
+
+/// One row that says how many names there are.
+const COUNT_OF_NAMES: DeriveRows = |view, emit| {
+    let count = view.range(&NAMES, ..).count();
+    emit(NAMES.meta(), b"count", count.to_string().as_bytes())
+};
+
+#[test]
+fn a_derived_snapshot_has_only_its_own_rows_and_their_digest() {
+    let from = source(5);
+    let snapshot = from.snapshot().derive(Arc::from(*b"other"), COUNT_OF_NAMES);
+    let mut stream = Vec::new();
+    snapshot.write(&mut stream).unwrap();
+    assert!(String::from_utf8_lossy(&stream).contains("150"), "the rows of the last flush count");
+
+    let to = Store::memory(&TABLES);
+    to.import(&mut stream.as_slice(), snapshot.header()).unwrap();
+    verify_digest(&to.view()).unwrap();
+    let copy = Store::memory(&TABLES);
+    write_names(&copy, 1, "any", 150);
+    let digest = copy.view().derived_digest(COUNT_OF_NAMES).unwrap();
+    let expected = StateHeader { index: 5, state_time: 77, next_id: 1, digest, meta: Arc::from(*b"other") };
+    assert_eq!(*to.view().header(), expected);
+}
+
+#[test]
+fn two_derived_snapshots_are_written_at_a_time_and_hold_up_no_other() {
+    let store = source(5);
+    let snapshot = store.snapshot();
+    let _permits = [snapshot.reserve_derived().unwrap(), snapshot.reserve_derived().unwrap()];
+    assert!(matches!(snapshot.reserve_derived(), Err(SnapshotError::Busy { .. })));
+    assert!(snapshot.reserve_for_peer().is_ok() && snapshot.reserve().is_ok());
 }

@@ -278,6 +278,10 @@ impl LogState {
         let mut batch = Vec::new();
         let mut bytes = 0;
         while bytes < BATCH_BYTES {
+            // A batch is one frame, and what was queued before the end of a segment belongs in that segment.
+            if !batch.is_empty() && matches!(self.queue.front(), Some(WriteJob::NewSegment)) {
+                break;
+            }
             let Some(job) = self.queue.pop_front() else { break };
             bytes += job.cost();
             self.queued_bytes -= job.cost();

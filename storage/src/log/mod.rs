@@ -50,6 +50,8 @@ pub enum LogMetaKey {
     Committed,
     /// A random number from when the log was created. A node that lost its log counts as another node.
     Incarnation,
+    /// This is an edge's log, whose segments have had only public entries since this record.
+    Public,
 }
 
 /// Options of the log. The defaults were chosen by measurement.

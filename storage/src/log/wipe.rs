@@ -27,6 +27,8 @@ impl Log {
     /// # Errors
     /// A file can't be written. It is deleted instead, and the log goes on.
     pub fn wipe_freed(&self) -> Result<(), StorageError> {
+        // A deletion must not miss the file that is being overwritten.
+        let _no_deletion = self.wiped_before.lock();
         while let Some(file) = self.file.take_freed() {
             if let Err(error) = overwrite(&file) {
                 self.file.dir.remove(&file.name)?;
@@ -35,6 +37,24 @@ impl Log {
             self.file.add_spare(file);
         }
         Ok(())
+    }
+
+    /// Makes all later writes go to a new segment, so that a purge of the earlier entries frees every older file.
+    pub fn end_segment(&self) {
+        self.submit(WriteJob::NewSegment);
+    }
+
+    /// Deletes the freed segments instead of reusing them. A segment is freed by the first write that finds it purged.
+    ///
+    /// # Errors
+    /// A file can't be deleted. The log goes on, and finds it again when it is opened.
+    pub fn delete_unused_files(&self) -> Result<(), StorageError> {
+        let _no_wipe = self.wiped_before.lock();
+        self.file.dir.remove_copy()?;
+        for file in self.file.take_unused() {
+            self.file.dir.remove(&file.name)?;
+        }
+        self.file.dir.sync_dir()
     }
 
     /// Wipes the purged entries that share a segment with others. If writes still go to that segment, this only makes
@@ -57,7 +77,7 @@ impl Log {
             return Ok(0);
         }
         let Some(bytes) = oldest.full_bytes else {
-            self.submit(WriteJob::NewSegment);
+            self.end_segment();
             return Ok(0);
         };
 

@@ -178,6 +178,14 @@ impl LogFile {
         self.writer.lock().spare.push(wiped);
     }
 
+    /// The files that wait for a wipe or for their reuse.
+    pub(super) fn take_unused(&self) -> Vec<SegmentFile> {
+        let mut writer = self.writer.lock();
+        let mut unused = std::mem::take(&mut writer.freed);
+        unused.append(&mut writer.spare);
+        unused
+    }
+
     /// The first entry that no durable purge has removed.
     pub(super) fn keep_from(&self) -> u64 {
         self.writer.lock().metadata.keep_from()

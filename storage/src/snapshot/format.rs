@@ -30,6 +30,9 @@ pub(crate) struct StreamHeader {
     /// How the sender stores its rows. The receiver does the same.
     #[serde(with = "codec::Since::<3>")]
     pub(crate) layout: Layout,
+    /// The rows are computed while they are sent. So the header has no digest, and no tables are listed.
+    #[serde(with = "codec::Since::<10>")]
+    pub(crate) is_derived: bool,
 }
 
 #[derive(Debug, Serialize, Deserialize)]

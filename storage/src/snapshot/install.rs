@@ -59,6 +59,15 @@ impl Drop for StagedSnapshot {
     }
 }
 
+/// The new file with all its rows.
+struct BuiltFile {
+    db: Database,
+    space: DiskSpace,
+    layout: Layout,
+    /// For its header.
+    digest: u128,
+}
+
 /// The right to write the file beside the state file. Only one can exist.
 struct StagingGuard(Arc<AtomicBool>);
 
@@ -100,8 +109,8 @@ impl Store {
         let built = catch_unwind(AssertUnwindSafe(|| self.build(from, expected)))
             .unwrap_or_else(|panic| Err(StorageError::panicked(&*panic).into()));
         match built {
-            Ok((db, space, layout)) => {
-                let header = expected.clone();
+            Ok(BuiltFile { db, space, layout, digest }) => {
+                let header = StateHeader { digest, ..expected.clone() };
                 let disk = self.disk.clone();
                 Ok(StagedSnapshot { db: Some(db), space, header, layout, disk, _guard: guard })
             }
@@ -174,11 +183,7 @@ impl Store {
     }
 
     /// Fails on a full disk instead of waiting, because the snapshot itself may have filled it.
-    fn build(
-        &self,
-        from: &mut dyn io::Read,
-        expected: &StateHeader,
-    ) -> Result<(Database, DiskSpace, Layout), SnapshotError> {
+    fn build(&self, from: &mut dyn io::Read, expected: &StateHeader) -> Result<BuiltFile, SnapshotError> {
         discard_new_file(&*self.disk)?;
         let (mut source, opening) = StreamReader::open(from)?;
         check_opening(&opening, expected, &self.catalog)?;
@@ -192,14 +197,17 @@ impl Store {
                 Frame::StreamTrailer(closing) => break closing,
             }
         };
-        builder.verify(&trailer, expected)?;
+        // A header that states a digest is always held to it.
+        let has_no_digest = opening.is_derived && expected.digest == 0;
+        let digest = if has_no_digest { builder.digest } else { expected.digest };
+        builder.verify(&trailer, digest)?;
 
         let w = begin(&db, Durability::Immediate)?;
         if trailer.digest_offset != 0 {
             state_file::put_digest_offset(&w, trailer.digest_offset)?;
         }
         w.commit().map_err(StorageError::from)?;
-        Ok((db, space, opening.layout))
+        Ok(BuiltFile { db, space, layout: opening.layout, digest })
     }
 
     /// Adds what makes it a state file, and makes it durable.
@@ -365,13 +373,12 @@ impl<'a> StateFileBuilder<'a> {
         Ok(state_file::put_row_count(w, &meta, self.table_rows)?)
     }
 
-    fn verify(mut self, trailer: &StreamTrailer, expected: &StateHeader) -> Result<(), SnapshotError> {
+    fn verify(mut self, trailer: &StreamTrailer, want: u128) -> Result<(), SnapshotError> {
         if self.rows != trailer.rows {
             return Err(refused(&format!("it has {} rows instead of {}", self.rows, trailer.rows)));
         }
-        if self.digest.wrapping_add(trailer.digest_offset) != expected.digest {
+        if self.digest.wrapping_add(trailer.digest_offset) != want {
             let have = self.digest;
-            let want = expected.digest;
             return Err(refused(&format!("its rows hash to {have:032x}, its header says {want:032x}")));
         }
         match self.open.take() {

@@ -3,12 +3,14 @@
 //!
 //! This folder writes and installs the stream. It may not know who sends it, or over which network.
 
+pub(crate) mod derived;
 mod format;
 pub(crate) mod install;
 
 use crate::{
     StateHeader, StorageError, Store, TableKind, state_digest, state_file::StateFile, store::MonotonicClock,
 };
+use derived::Derivation;
 use format::{FORMAT, StreamHeader, StreamWriter};
 use parking_lot::Mutex;
 use std::{collections::BTreeMap, fmt, io, sync::Arc, time::Duration};
@@ -25,7 +27,8 @@ pub enum SnapshotError {
     /// The snapshot doesn't fit on the disk. Nothing was changed.
     #[error("the snapshot is refused: the disk has no space for it beside the state file")]
     DiskFull(#[source] std::io::Error),
-    /// Another snapshot is being written. One is written to a peer at a time, and one to anywhere else.
+    /// Another snapshot is being written. One is written to a peer at a time, one to anywhere else, and two that are
+    /// derived.
     #[error("another snapshot has been written for {} s: try again when it is done", since.as_secs())]
     Busy { since: Duration },
     #[error("snapshot: {0}")]
@@ -50,6 +53,7 @@ struct OpenSnapshots {
 enum Destination {
     Backup,
     Peer,
+    Derived(u8),
 }
 
 impl SnapshotTracker {
@@ -115,6 +119,8 @@ impl Drop for SnapshotPermit {
 pub struct Snapshot {
     state_file: Arc<StateFile>,
     registration: Registration,
+    /// What is written in place of the stored rows.
+    derivation: Option<Derivation>,
 }
 
 impl Store {
@@ -123,13 +129,14 @@ impl Store {
         Snapshot {
             state_file: self.layers.load().state_file.clone(),
             registration: self.snapshots.register(),
+            derivation: None,
         }
     }
 }
 
 impl Snapshot {
     pub fn header(&self) -> &StateHeader {
-        &self.state_file.header
+        self.derivation.as_ref().map_or(&self.state_file.header, |derivation| &derivation.header)
     }
 
     /// Writes the replicated tables for [`Store::import`]. This takes minutes for a large registry. Only one such export
@@ -167,6 +174,9 @@ impl Snapshot {
         _permit: SnapshotPermit,
         to: &mut dyn io::Write,
     ) -> Result<(), SnapshotError> {
+        if let Some(derivation) = &self.derivation {
+            return self.write_derived(derivation, to);
+        }
         self.write_rows(to).inspect_err(|error| {
             // A mismatch may be on every node, so it must not stop this one.
             if let SnapshotError::Storage(error) = error
@@ -193,6 +203,7 @@ impl Snapshot {
             header: self.state_file.header.clone(),
             tables: filled.iter().map(|(m, _)| (m.id, m.name.to_owned())).collect(),
             layout: self.state_file.layout,
+            is_derived: false,
         };
         let mut sink = StreamWriter::open(to, &opening)?;
 

@@ -57,6 +57,25 @@ fn a_new_segment_takes_the_room_of_a_freed_one_that_is_not_wiped_yet() {
     assert_eq!(numbers(&segments(&disk, 8 << 10), 0..999), (190..220).collect::<Vec<_>>());
 }
 
+#[test]
+fn the_end_of_a_segment_and_a_purge_let_every_earlier_entry_be_deleted() {
+    let disk = SimDisk::new();
+    let log = segments(&disk, 8 << 10);
+    write_each(&log, 0..50);
+    // This one is still queued when the segment ends.
+    log.append(vec![entry(50, &format!("{:0400}", 50))], ignore());
+    log.end_segment();
+    log.purge(50, bytes("p"), ignore());
+    write_each(&log, 51..53);
+    log.delete_unused_files().unwrap();
+
+    drop(log);
+    disk.crash();
+    assert_eq!(disk.list().unwrap().len(), 1);
+    assert_eq!(stored(&disk, 53), [51, 52]);
+    assert_eq!(numbers(&segments(&disk, 8 << 10), 0..999), [51, 52]);
+}
+
 /// Which of the entries up to `end` are somewhere in the files. The log must be closed.
 fn stored(disk: &SimDisk, end: u64) -> Vec<u64> {
     let mut all = String::new();
