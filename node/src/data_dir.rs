@@ -5,7 +5,7 @@ use crate::{
     fault_injection::FaultInjector,
     metrics::NodeMetrics,
 };
-use config::{MemoryBudget, NodeBundle};
+use config::{ConfiguredRole, MemoryBudget, NodeBundle};
 use raft::{FlushCallback, FlushErrorCallback, Flusher};
 use registry::engine::tables;
 use std::{
@@ -74,7 +74,10 @@ impl NodeData {
 
         // Log and state are on the same disk, so they share this.
         let space = DiskSpace::default();
-        let options = log_options(memory, space.clone(), metrics, faults);
+        let mut options = log_options(memory, space.clone(), metrics, faults);
+        if bundle.spec.role == ConfiguredRole::Edge {
+            options.segment_bytes = raft::EDGE_SEGMENT_BYTES;
+        }
         let log = Arc::new(Log::open_with(disk.clone(), options)?);
         let writer = log.spawn_writer().map_err(thread_error)?;
 

@@ -138,6 +138,8 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
     /// Submits a checkpoint and compares all members' digests after it. Those that differ from the majority must
     /// withdraw. With `recompute`, each member also hashes all its rows, which takes seconds per million.
     ///
+    /// For the edges, this node derives all public rows, which takes as long. An edge that differs gets a snapshot.
+    ///
     /// # Errors
     /// The checkpoint could not be submitted.
     pub async fn compare_digests(
@@ -145,10 +147,27 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
         svtrid: SvTrid,
         recompute: bool,
     ) -> Result<DigestComparison, Unavailable> {
+        let state = self.inner.node.progress.watch_checkpoint(svtrid);
+        let index = self.submit_checkpoint(svtrid).await?;
+        self.inner.digests.compare_all(index, recompute, Some(state)).await
+    }
+
+    /// Like [`Cluster::compare_digests`], but reads no rows. So it leaves out the edges that have only public ones.
+    ///
+    /// # Errors
+    /// The checkpoint could not be submitted.
+    pub async fn compare_digests_without_edges(
+        &self,
+        svtrid: SvTrid,
+    ) -> Result<DigestComparison, Unavailable> {
+        let index = self.submit_checkpoint(svtrid).await?;
+        self.inner.digests.compare_all(index, false, None).await
+    }
+
+    /// Returns its index.
+    async fn submit_checkpoint(&self, svtrid: SvTrid) -> Result<u64, Unavailable> {
         match self.submit(Command::Checkpoint, Actor::System, svtrid).await? {
-            Outcome::Done(Reply::Checkpoint { index, .. }) => {
-                self.inner.digests.compare_all(index, recompute).await
-            }
+            Outcome::Done(Reply::Checkpoint { index, .. }) => Ok(index),
             outcome => Err(Unavailable::Storage(format!("a checkpoint had the outcome {outcome:?}"))),
         }
     }

@@ -577,10 +577,12 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
         self.inner.eligibility.begin_shutdown();
     }
 
-    /// Stops consensus on this node. Log and state stay usable. Peers that ask are told about it.
+    /// Stops consensus on this node. Log and state stay usable. Peers that ask are told about it. A leader first waits
+    /// up to a second for its edges.
     pub async fn stop(&self) {
         self.begin_shutdown();
         let node = &self.inner.node;
+        node.wait_for_edges().await;
         node.progress.begin_stop();
         if node.raft.shutdown().await.is_err() {
             tracing::warn!("consensus had already stopped");

@@ -30,6 +30,8 @@ pub struct RaftConfig {
     pub write_limits: WriteLimits,
     /// Whether the cluster is meant to have backups. One without them loses nothing by writing on restore hold.
     pub has_backups: bool,
+    /// The memory for the newest changes of public rows. An edge that lacks older ones gets a snapshot.
+    pub ring_bytes: usize,
 }
 
 impl RaftConfig {

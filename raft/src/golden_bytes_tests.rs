@@ -113,6 +113,7 @@ impl Sample {
             "Vote" => self.assert_is::<Vote>(),
             "Committed" => self.assert_is::<Option<LogId>>(),
             "Incarnation" => self.assert_is::<u128>(),
+            "Public" => self.assert_is::<()>(),
             "Evidence" => self.assert_is::<(Evidence, u32)>(),
             "Purged" => self.assert_is::<LogId>(),
             "ReplicationMeta" => self.check_replication_meta(),

@@ -4,6 +4,7 @@
 //! ```text
 //! submit ──► leader ──► openraft ──► log (fsync on a majority) ──► StateMachine ──► registry::apply_batch
 //! view   ──► read index at the leader ──► wait until applied here ──► a new View
+//! edge   ◄── the public rows that each entry has changed ◄── the leader's ring ◄── StateMachine
 //! ```
 //! Each folder is a part, and its `mod.rs` says what it does. `cluster` assembles the parts into a node, which the
 //! registry calls through `backend` and peers through `peer_service`. No modules form a cycle.
@@ -78,16 +79,16 @@ pub use peer::{
     snapshot_parts::DiskWorkMode,
 };
 pub use repair::{
-    digest_check::{DigestComparison, DigestReply},
+    digest_check::{DigestComparison, DigestReply, PublicDigest},
     digest_offset::OffsetVerdict,
     download::{RepairError, StateDownload},
     rebuild::{LogExtent, StateRebuild},
     recovery::{RecoveredLog, bootstrap_from_copy, bootstrap_from_state, flush_store, stored_members},
 };
-pub use replication::log_retention::BackupRetention;
+pub use replication::log_retention::{BackupRetention, EDGE_SEGMENT_BYTES};
 pub use startup_checks::StartError;
 pub use timing_profile::TimingProfile;
-pub use type_config::{LiveConfig, NodeInfo, RaftRole, TypeConfig};
+pub use type_config::{LiveConfig, NodeInfo, Payload, PublicCommand, RaftRole, TypeConfig};
 
 /// Add this to a log filter, so that openraft logs only errors.
 pub const LOG_FILTER: &str = "openraft=error";

@@ -18,6 +18,7 @@ pub(crate) fn is_large(encoded: &[u8]) -> bool {
 pub(crate) fn may_be_large(entry: &RaftEntry) -> bool {
     match &entry.payload {
         Payload::Normal(stamped) => stamped.request.by.is_operator(),
+        Payload::Public(command) => command.changes.byte_len() >= LARGE_BYTES,
         Payload::Blank | Payload::Membership(_) => false,
     }
 }

@@ -1,7 +1,7 @@
 //! Builds the [`Node`] that all other parts share.
 
 use crate::{
-    apply::{progress::ApplyProgress, state_machine::StateMachine},
+    apply::{progress::ApplyProgress, public_log, state_machine::StateMachine},
     config::RaftConfig,
     data_age::CommitTimes,
     election_pacing::ElectionPacing,
@@ -28,9 +28,9 @@ pub(crate) async fn build_node<C: TypeConfig, N: Network>(
     log: Arc<Log>,
     net: N,
 ) -> Result<Arc<Node<C, N>>, StartError> {
-    let progress = Arc::new(ApplyProgress::new(store.applied()));
+    let progress = Arc::new(ApplyProgress::new(store.applied()).with_ring(config.ring_bytes));
     let state_machine = StateMachine::new(store.clone(), progress.clone(), config.on_apply.clone())?
-        .with_release(config.release.clone());
+        .for_node(config.release.clone(), log.clone());
 
     let snapshot_sender = Arc::new(SnapshotSender::default());
     let leader_state = Arc::new(LeaderState::new(config.id));
@@ -45,6 +45,9 @@ pub(crate) async fn build_node<C: TypeConfig, N: Network>(
         leader_state: leader_state.clone(),
         pacing: pacing.clone(),
         work: config.disk_work,
+        store: store.clone(),
+        log: log.clone(),
+        progress: progress.clone(),
     };
     let log_store = LogStore::observed(log.clone(), measured.clone(), pacing.clone());
 
@@ -56,6 +59,12 @@ pub(crate) async fn build_node<C: TypeConfig, N: Network>(
         .map_err(|error| StartError::Raft(error.to_string()))?;
     let entries = store.applied() - flushed;
     tracing::info!(entries, took_ms = (C::now() - began).as_millis(), "start: replayed the log");
+
+    // By now openraft has purged what a snapshot covers, and it appends nothing yet.
+    if progress.is_public() {
+        public_log::end_private_segment(&log)?;
+        drop(C::spawn(public_log::delete_private_segments(log.clone())));
+    }
 
     // openraft needs the leader's state for its peers, so that state can get openraft's metrics only now.
     leader_state.set_metrics(raft.metrics());

@@ -9,11 +9,12 @@ use crate::{
     network::{Network, PeerService, RemoteError},
     peer::{
         self,
+        access::DataAccess,
         messages::{AppendResponse, HintedResponse, JoinRequest, JoinResponse, PeerRequest, VoteRequest},
         snapshot_parts::Encoding,
     },
     repair::source::{RepairOffer, SourceError},
-    type_config::{TypeConfig, Vote},
+    type_config::{Payload, TypeConfig, Vote},
 };
 use futures_util::future::BoxFuture;
 use openraft::{
@@ -70,6 +71,13 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
         }
         self.members.authorize(from, request).map_err(RemoteError::new)?;
 
+        // Both are sums over private rows, with which a thief could test guesses at them.
+        let asks_for_digest =
+            matches!(request, PeerRequest::Digest { .. } | PeerRequest::DigestOffset { .. });
+        if asks_for_digest && self.node.access_of(from) != DataAccess::Full {
+            return Err(RemoteError::new("only voters and standbys get a node's digest"));
+        }
+
         let conflicts = &self.node.conflicts;
         let checked = match request {
             PeerRequest::Append(append) | PeerRequest::PipelinedAppend { append, .. } => {
@@ -96,6 +104,11 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
                 if !rpc.entries.is_empty() && self.eligibility.is_behind() =>
             {
                 encode_error("this node's disk is full, or far behind")
+            }
+            PeerRequest::Append(rpc) | PeerRequest::PipelinedAppend { append: rpc, .. }
+                if !self.can_apply(&rpc) =>
+            {
+                encode_value(&HintedResponse::plain(AppendResponse::NeedsSnapshot))
             }
             PeerRequest::Append(rpc) => self.append_plain(rpc).await,
             PeerRequest::PipelinedAppend { append, has_predecessor } => {
@@ -175,6 +188,12 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
             PeerRequest::Join(join) => encode_value(&self.clone().admit(from, join).await),
             PeerRequest::Expel { id } => encode_as_value(self.members.remove_as_leader(id).await),
         }
+    }
+
+    /// Public rows never enter the log of a node that has all rows.
+    fn can_apply(&self, append: &AppendEntriesRequest<C>) -> bool {
+        self.node.progress.accepts_public_entries()
+            || !append.entries.iter().any(|entry| matches!(entry.payload, Payload::Public(_)))
     }
 
     async fn accept_transfer(&self, rpc: TransferLeaderRequest<C>) -> Vec<u8> {
@@ -288,7 +307,7 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
             // A copy of a wrong state could outvote the right one. Without a leader nothing can be compared, and the
             // repair may be the only way to get one.
             let cluster = Cluster { inner: self.clone() };
-            let compared = cluster.compare_digests(svtrid, false).await;
+            let compared = cluster.compare_digests_without_edges(svtrid).await;
             if self.digests.is_quarantined()
                 || compared.is_ok_and(|all| all.differing().contains(&self.node.id))
             {

@@ -10,11 +10,12 @@ use crate::{
     node_version::NodeRelease,
     peer::{
         self,
+        access::DataAccess,
         messages::PeerRequest,
         snapshot_tracker::SnapshotSender,
         tracker::{LAG_MAX, LeaderState},
     },
-    type_config::{NodeInfo, TypeConfig, Vote},
+    type_config::{NodeInfo, RaftRole, TypeConfig, Vote},
 };
 use openraft::{
     Raft,
@@ -169,6 +170,17 @@ impl<C: TypeConfig, N: Network> Node<C, N> {
     /// A member as the membership lists it, also after it has moved.
     pub(crate) fn listed(&self, id: u64) -> Option<NodeInfo> {
         self.raft.metrics().borrow_watched().membership_config.membership().get_node(&id).cloned()
+    }
+
+    /// What a peer may get of the data that is applied now.
+    pub(crate) fn access_of(&self, id: u64) -> DataAccess {
+        DataAccess::of(id, self.listed(id).map(|member| member.role), &self.store.view())
+    }
+
+    /// The members that get only public rows.
+    pub(crate) fn public_edges(&self) -> BTreeSet<u64> {
+        let edges = self.members().into_iter().filter(|(_, member)| member.role == RaftRole::Edge);
+        edges.map(|(id, _)| id).filter(|id| self.access_of(*id) == DataAccess::PublicRows).collect()
     }
 
     pub(crate) fn voters(&self) -> Vec<u64> {

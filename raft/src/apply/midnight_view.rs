@@ -2,10 +2,7 @@
 //! deposit is written.
 
 use parking_lot::Mutex;
-use registry::{
-    Outcome, Timestamp, duties,
-    engine::apply::{CommittedEntry, apply_batch},
-};
+use registry::{Outcome, Timestamp, duties, engine::apply::CommittedEntry};
 use std::fmt;
 use storage::{StorageError, Store, View};
 
@@ -40,21 +37,22 @@ impl MidnightView {
         let _view = self.0.lock().take_if(|kept| kept.midnight == midnight);
     }
 
-    /// Calls the registry's [`apply_batch`]. If a midnight lies inside the batch, it applies the two parts separately,
-    /// and keeps the view between them.
+    /// Calls `apply`. If a midnight lies inside the batch, it applies the two parts separately, and keeps the view
+    /// between them.
     pub(crate) fn apply_batch_keeping_view(
         &self,
         store: &Store,
         entries: &[CommittedEntry],
+        apply: impl Fn(&[CommittedEntry]) -> Result<Vec<Option<Outcome>>, StorageError>,
     ) -> Result<Vec<Option<Outcome>>, StorageError> {
         let Some((count_before_midnight, midnight)) = duties::midnight_in(&store.view(), entries)? else {
-            return apply_batch(store, entries);
+            return apply(entries);
         };
         let (before, after) = entries.split_at(count_before_midnight);
 
-        let mut outcomes = apply_batch(store, before)?;
+        let mut outcomes = apply(before)?;
         *self.0.lock() = Some(KeptView { midnight, view: store.view() });
-        outcomes.extend(apply_batch(store, after)?);
+        outcomes.extend(apply(after)?);
         Ok(outcomes)
     }
 }

@@ -5,18 +5,20 @@
 use super::{
     checkpoint_times::{CheckpointStep, CheckpointTimes},
     midnight_view::MidnightView,
+    public_ring::PublicRing,
 };
 use futures_util::future::{Fuse, FutureExt};
 use parking_lot::{Mutex, MutexGuard};
 use registry::{Outcome, Reply, SvTrid};
 use std::{
     collections::BTreeMap,
-    io,
+    fmt, io,
     sync::{
         Arc, OnceLock,
         atomic::{AtomicBool, AtomicU64, Ordering},
     },
 };
+use storage::View;
 use tokio::sync::oneshot;
 
 #[derive(Debug, Default)]
@@ -32,6 +34,22 @@ pub struct ApplyProgress {
     unsupported_level: OnceLock<String>,
     pub(crate) midnight: MidnightView,
     pub(crate) checkpoint_times: CheckpointTimes,
+    checkpoint_views: CheckpointViews,
+    pub(crate) ring: PublicRing,
+    /// The state has only public rows. It never turns back.
+    is_public: AtomicBool,
+    /// Those rows were found to be wrong.
+    is_wrong: AtomicBool,
+}
+
+/// Who waits for the state after a checkpoint.
+#[derive(Default)]
+struct CheckpointViews(Mutex<BTreeMap<SvTrid, oneshot::Sender<View>>>);
+
+impl fmt::Debug for CheckpointViews {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("CheckpointViews")
+    }
 }
 
 /// Whether the state may still be changed or frozen.
@@ -75,6 +93,31 @@ impl ApplyProgress {
     pub fn new(applied: u64) -> ApplyProgress {
         let waiting = Mutex::new(Waiting { applied, ..Waiting::default() });
         ApplyProgress { applied: AtomicU64::new(applied), waiting, ..ApplyProgress::default() }
+    }
+
+    pub(crate) fn with_ring(self, bytes_max: usize) -> ApplyProgress {
+        ApplyProgress { ring: PublicRing::new(bytes_max), ..self }
+    }
+
+    pub(crate) fn is_public(&self) -> bool {
+        self.is_public.load(Ordering::Acquire)
+    }
+
+    /// Called when a public state is opened or installed.
+    pub(crate) fn set_public(&self) {
+        self.is_wrong.store(false, Ordering::Release);
+        self.is_public.store(true, Ordering::Release);
+    }
+
+    /// Makes an edge refuse entries until a snapshot has replaced its public rows. It serves meanwhile.
+    pub(crate) fn request_snapshot(&self) {
+        tracing::error!("this edge's rows are wrong; it gets new ones from the leader");
+        self.is_wrong.store(true, Ordering::Release);
+    }
+
+    /// Whether changes of public rows may be applied to this state.
+    pub(crate) fn accepts_public_entries(&self) -> bool {
+        self.is_public() && !self.is_wrong.load(Ordering::Acquire)
     }
 
     pub(crate) fn begin_stop(&self) {
@@ -147,6 +190,22 @@ impl ApplyProgress {
 
         if let Some(sender) = watcher {
             drop(sender.send(outcome.clone()));
+        }
+    }
+
+    /// Asks for the state right after a checkpoint. Call it before that is submitted.
+    pub(crate) fn watch_checkpoint(&self, svtrid: SvTrid) -> oneshot::Receiver<View> {
+        let (sender, view) = oneshot::channel();
+        let mut watchers = self.checkpoint_views.0.lock();
+        watchers.retain(|_, sender| !sender.is_closed());
+        watchers.insert(svtrid, sender);
+        view
+    }
+
+    /// Hands the state after a checkpoint to its watcher, if it has one here.
+    pub(crate) fn offer_checkpoint(&self, svtrid: &SvTrid, view: View) {
+        if let Some(sender) = self.checkpoint_views.0.lock().remove(svtrid) {
+            drop(sender.send(view));
         }
     }
 

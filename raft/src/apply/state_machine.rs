@@ -3,13 +3,13 @@
 //! Apply doesn't wait for the disk. Memtables are frozen between batches and flushed in the background (`flusher.rs`).
 //! A snapshot is a handle on the flushed state; `snapshot_transfer.rs` transfers it.
 
-use super::progress::ApplyProgress;
+use super::{progress::ApplyProgress, public_log};
 use crate::{
     history_hash::HistoryHash,
     long_work,
     node_version::NodeRelease,
     type_config::{
-        AppliedOutcome, Leader, LogId, MemberSet, Membership, Meta, Payload, RaftEntry, TypeConfig,
+        AppliedOutcome, Leader, LogId, MemberSet, Membership, Meta, Payload, RaftEntry, RaftRole, TypeConfig,
     },
 };
 use futures_util::{Stream, StreamExt};
@@ -20,14 +20,21 @@ use openraft::{
 };
 use registry::{
     Command, Outcome, Reply, StampedRequest,
-    engine::{apply::CommittedEntry, defect, feature_level, journal, scheduler, trace_spans::TraceSpans},
+    engine::{
+        apply::{CommittedEntry, apply_batch},
+        defect, feature_level, journal, scheduler,
+        trace_spans::TraceSpans,
+    },
+    public::{self, PublicEntry},
 };
 use serde::{Deserialize, Serialize};
 use std::{io, marker::PhantomData, sync::Arc, time::Duration};
-use storage::{Read, SnapshotError, StorageError, Store, WritePressure, codec};
+use storage::{Log, Read, SnapshotError, StateHeader, StorageError, Store, WritePressure, codec};
 
 /// The most entries in one transaction, so that no transaction takes too long.
 const BATCH_MAX: usize = 1024;
+/// An edge ends a transaction after an entry with more bytes of rows.
+const PUBLIC_BYTES_MAX: usize = 16 << 10;
 /// After this much work on a backlog, the thread serves its connections again.
 const TIME_SLICE: Duration = Duration::from_millis(25);
 
@@ -39,6 +46,8 @@ pub struct StateMachine<C> {
     /// Log id and membership of the applied state. Stored with every batch.
     head: ReplicationMeta,
     release: NodeRelease,
+    /// `None` in tests without a node.
+    log: Option<Arc<Log>>,
     /// How much of the [`TIME_SLICE`] is used.
     worked: Duration,
     _config: PhantomData<fn() -> C>,
@@ -52,6 +61,9 @@ pub(crate) struct ReplicationMeta {
     pub(crate) membership: Membership,
     #[serde(with = "storage::Since::<8>")]
     pub(crate) history: HistoryHash,
+    /// Marks an edge's state, so that a node can refuse it before the first row arrives.
+    #[serde(with = "storage::Since::<10>")]
+    pub(crate) is_public: bool,
 }
 
 /// The fields of a [`ReplicationMeta`] after the first, which [`next_steps`] encodes separately.
@@ -60,11 +72,27 @@ struct MetaTail<'a> {
     membership: &'a Membership,
     #[serde(with = "storage::Since::<8>")]
     history: HistoryHash,
+    #[serde(with = "storage::Since::<10>")]
+    is_public: bool,
 }
 
 impl ReplicationMeta {
     fn encode_tail(&self) -> Vec<u8> {
-        codec::encode_record(&MetaTail { membership: &self.membership, history: self.history })
+        let ReplicationMeta { membership, history, is_public, .. } = self;
+        codec::encode_record(&MetaTail { membership, history: *history, is_public: *is_public })
+    }
+
+    /// Whether the node with this log may take this state. Only an edge takes public rows, and afterwards nothing else.
+    pub(crate) fn suits(&self, incarnation: u128, has_public_state: bool) -> bool {
+        if !self.is_public {
+            return !has_public_state;
+        }
+        let mut members = self.membership.membership().nodes();
+        members.any(|(_, member)| member.incarnation == incarnation && member.role == RaftRole::Edge)
+    }
+
+    fn has_edge(&self) -> bool {
+        self.membership.membership().nodes().any(|(_, member)| member.role == RaftRole::Edge)
     }
 }
 
@@ -73,7 +101,7 @@ impl HistoryHash {
     ///
     /// # Errors
     /// The replication data in the header can't be read.
-    pub fn of(header: &storage::StateHeader) -> Result<HistoryHash, StorageError> {
+    pub fn of(header: &StateHeader) -> Result<HistoryHash, StorageError> {
         Ok(replication_meta(header)?.history)
     }
 
@@ -113,19 +141,23 @@ impl<C: TypeConfig> StateMachine<C> {
         on_apply: ApplyCallback,
     ) -> Result<StateMachine<C>, StorageError> {
         let head = replication_meta(store.view().header())?;
+        if public::is_public_state(&store.view())? {
+            progress.set_public();
+        }
         Ok(StateMachine {
             store,
             progress,
             on_apply,
             head,
             release: NodeRelease::default(),
+            log: None,
             worked: Duration::ZERO,
             _config: PhantomData,
         })
     }
 
-    pub(crate) fn with_release(self, release: NodeRelease) -> StateMachine<C> {
-        StateMachine { release, ..self }
+    pub(crate) fn for_node(self, release: NodeRelease, log: Arc<Log>) -> StateMachine<C> {
+        StateMachine { release, log: Some(log), ..self }
     }
 
     /// Stops this node before it applies anything of a feature level that it can't read.
@@ -144,8 +176,33 @@ impl<C: TypeConfig> StateMachine<C> {
 
         let (entries, responders): (Vec<RaftEntry>, Vec<Option<ApplyResponder<C>>>) =
             chunk.into_iter().unzip();
+        let count = entries.len();
+        let internal = if progress.is_public() {
+            self.apply_public_rows(entries).map_err(stop_node)?;
+            0
+        } else {
+            self.apply_commands(entries, responders)?
+        };
+
+        // A memtable can be frozen only between batches.
+        if self.store.should_freeze() {
+            self.store.freeze();
+        }
+        (self.on_apply)(ApplyStats { entries: count, internal, took: C::now() - began });
+        Ok(())
+    }
+
+    /// Returns how many commands and scheduled tasks met a bug.
+    fn apply_commands(
+        &mut self,
+        entries: Vec<RaftEntry>,
+        responders: Vec<Option<ApplyResponder<C>>>,
+    ) -> io::Result<usize> {
         let mut spans = TraceSpans::new("apply");
         for entry in &entries {
+            if matches!(entry.payload, Payload::Public(_)) {
+                return Err(stop_node(wrong_kind(entry.log_id)));
+            }
             let Payload::Normal(StampedRequest { request, .. }) = &entry.payload else { continue };
             if let Command::LevelRaise(raise) = &request.command {
                 // This check precedes the write, so that the node never stores a state that it can't read.
@@ -156,25 +213,68 @@ impl<C: TypeConfig> StateMachine<C> {
 
         let steps = next_steps(&mut self.head, entries);
 
-        // The registry's rules run here. If the entries cross a midnight, the state at midnight is kept for escrow.
-        let outcomes = match progress.midnight.apply_batch_keeping_view(&self.store, &steps) {
-            Ok(outcomes) => outcomes,
-            Err(error) => {
-                tracing::error!(%error, "the state can't be written; this node stops");
-                return Err(io::Error::other(error));
-            }
-        };
+        let outcomes = self.run_rules(&steps).map_err(stop_node)?;
+
+        // A checkpoint ends its batch, because no registrar sends one.
+        if let Some(last) = steps.last().and_then(|step| step.entry.as_ref())
+            && matches!(last.request.command, Command::Checkpoint)
+        {
+            self.progress.offer_checkpoint(&last.request.svtrid, self.store.view());
+        }
         self.wake_waiters(responders, &steps, &outcomes);
 
-        // A memtable can be frozen only between batches.
-        let tasks = outcomes.iter().flatten().map(task_count).sum();
-        self.store.count_tasks(tasks);
-        if self.store.should_freeze() {
-            self.store.freeze();
-        }
+        self.store.count_tasks(outcomes.iter().flatten().map(task_count).sum());
+        self.count_internal_errors(&steps, &outcomes).map_err(io::Error::other)
+    }
 
-        let internal = self.count_internal_errors(&steps, &outcomes).map_err(io::Error::other)?;
-        (self.on_apply)(ApplyStats { entries: steps.len(), internal, took: C::now() - began });
+    /// If the entries cross a midnight, the state at midnight is kept for escrow.
+    fn run_rules(&self, steps: &[CommittedEntry]) -> Result<Vec<Option<Outcome>>, StorageError> {
+        let store = &*self.store;
+        let ApplyProgress { midnight, ring, .. } = &*self.progress;
+        if self.head.has_edge() && public::is_enabled(&store.view())? {
+            return midnight.apply_batch_keeping_view(store, steps, |part| ring.apply_batch(store, part));
+        }
+        ring.clear();
+        midnight.apply_batch_keeping_view(store, steps, |part| apply_batch(store, part))
+    }
+
+    /// An edge runs no rule.
+    fn apply_public_rows(&mut self, entries: Vec<RaftEntry>) -> Result<(), StorageError> {
+        let mut commands = Vec::with_capacity(entries.len());
+        for entry in &entries {
+            commands.push(match &entry.payload {
+                Payload::Public(command) => Some(command.clone()),
+                Payload::Blank | Payload::Membership(_) => None,
+                Payload::Normal(_) => return Err(wrong_kind(entry.log_id)),
+            });
+        }
+        let last = commands.last().and_then(Option::as_ref);
+        let checkpoint = last.filter(|command| command.is_checkpoint).map(|command| command.svtrid);
+
+        let mut steps = Vec::with_capacity(entries.len());
+        for (step, command) in next_steps(&mut self.head, entries).into_iter().zip(commands) {
+            let at = command.as_ref().map(|command| command.at);
+            let changes = command.map(|command| Arc::unwrap_or_clone(command.changes)).unwrap_or_default();
+            steps.push(PublicEntry { index: step.index, meta: step.meta, at, changes });
+        }
+        public::apply_batch(&self.store, &steps)?;
+
+        let StateHeader { index, digest, .. } = *self.store.view().header();
+        if let Some(svtrid) = checkpoint {
+            self.progress.resolve(&svtrid, &Outcome::Done(Reply::Checkpoint { index, digest }));
+        }
+        self.progress.reached(index);
+        Ok(())
+    }
+
+    /// Called when a public snapshot has replaced the state.
+    fn become_public(&self) -> Result<(), StorageError> {
+        // It would keep the old file readable.
+        self.progress.midnight.release();
+        if let Some(log) = &self.log {
+            public_log::end_private_segment(log)?;
+        }
+        self.progress.set_public();
         Ok(())
     }
 
@@ -233,15 +333,24 @@ impl<C: TypeConfig> StateMachine<C> {
         }
         Ok(count)
     }
+}
 
-    fn snapshot(&self) -> io::Result<Snapshot> {
-        let snapshot = self.store.snapshot();
-        let stored = replication_meta(snapshot.header()).map_err(io::Error::other)?;
-        Ok(Snapshot {
-            meta: Meta { last_log_id: stored.last_log_id, last_membership: stored.membership },
-            snapshot: SnapshotHandle::Flushed(Arc::new(snapshot)),
-        })
-    }
+/// Adds what openraft must know about a snapshot.
+pub(crate) fn describe(snapshot: storage::Snapshot) -> io::Result<Snapshot> {
+    let stored = replication_meta(snapshot.header()).map_err(io::Error::other)?;
+    Ok(Snapshot {
+        meta: Meta { last_log_id: stored.last_log_id, last_membership: stored.membership },
+        snapshot: SnapshotHandle::Flushed(Arc::new(snapshot)),
+    })
+}
+
+fn stop_node(error: StorageError) -> io::Error {
+    tracing::error!(%error, "the state can't be written; this node stops");
+    io::Error::other(error)
+}
+
+fn wrong_kind(id: LogId) -> StorageError {
+    StorageError::Misuse(format!("only one of entry {} and the state is an edge's", id.index))
 }
 
 /// How many scheduled tasks an entry has run.
@@ -257,6 +366,8 @@ fn task_count(outcome: &Outcome) -> usize {
 fn may_write_much(entry: &RaftEntry) -> bool {
     match &entry.payload {
         Payload::Normal(stamped) => stamped.request.by.registrar().is_none(),
+        // The digest after a checkpoint is that of the batch.
+        Payload::Public(command) => command.is_checkpoint || command.changes.byte_len() > PUBLIC_BYTES_MAX,
         Payload::Blank | Payload::Membership(_) => false,
     }
 }
@@ -278,7 +389,7 @@ pub(crate) fn next_steps(head: &mut ReplicationMeta, entries: Vec<RaftEntry>) ->
     for RaftEntry { log_id, payload } in entries {
         head.last_log_id = Some(log_id);
         let command = match payload {
-            Payload::Blank => None,
+            Payload::Blank | Payload::Public(_) => None,
             Payload::Normal(command) => Some(command),
             Payload::Membership(members) => {
                 head.membership = Membership::new(Some(log_id), members);
@@ -314,7 +425,7 @@ pub fn rebuild_outcomes(store: &Store) -> Result<(), StorageError> {
     defect::recall(&store.view())
 }
 
-pub(crate) fn replication_meta(header: &storage::StateHeader) -> Result<ReplicationMeta, StorageError> {
+pub(crate) fn replication_meta(header: &StateHeader) -> Result<ReplicationMeta, StorageError> {
     // A new state has applied nothing yet.
     if header.meta.is_empty() {
         return Ok(ReplicationMeta::default());
@@ -367,6 +478,7 @@ impl<C: TypeConfig> RaftStateMachine<C> for StateMachine<C> {
             on_apply: self.on_apply.clone(),
             head: self.head.clone(),
             release: self.release.clone(),
+            log: None,
             worked: Duration::ZERO,
             _config: PhantomData,
         };
@@ -381,7 +493,11 @@ impl<C: TypeConfig> RaftStateMachine<C> for StateMachine<C> {
     async fn install_snapshot(&mut self, _meta: &Meta, snapshot: SnapshotHandle) -> io::Result<()> {
         let progress = self.progress.clone();
         let _guard = progress.state_lock()?;
+        progress.ring.clear();
         install(&self.store, snapshot).map_err(io::Error::other)?;
+        if public::is_public_state(&self.store.view()).map_err(io::Error::other)? {
+            self.become_public().map_err(io::Error::other)?;
+        }
 
         // The entry that raised the feature level may be inside the snapshot, where apply never sees it.
         let level = feature_level::current(&self.store.view()).map_err(io::Error::other)?;
@@ -395,7 +511,7 @@ impl<C: TypeConfig> RaftStateMachine<C> for StateMachine<C> {
     }
 
     async fn get_current_snapshot(&mut self) -> io::Result<Option<Snapshot>> {
-        let snapshot = self.snapshot()?;
+        let snapshot = describe(self.store.snapshot())?;
         if snapshot.meta.last_log_id.is_none() {
             // Nothing has been flushed yet.
             return Ok(None);
@@ -426,7 +542,7 @@ pub(crate) async fn wait_until_flushed<C: TypeConfig>(
 ) -> io::Result<()> {
     let target = store.view().header().clone();
     // A state without entries has index 0, and so does the first entry: only `meta` distinguishes them.
-    let covers = |flushed: &storage::StateHeader| flushed.index > target.index || flushed.meta == target.meta;
+    let covers = |flushed: &StateHeader| flushed.index > target.index || flushed.meta == target.meta;
 
     while !covers(&store.flushed_header()) {
         // The freeze is repeated, because it does nothing while an earlier memtable is still flushing.
@@ -449,7 +565,7 @@ impl<C: TypeConfig> RaftSnapshotBuilder<C> for SnapshotBuilder<C> {
 
     async fn build_snapshot(&mut self) -> io::Result<Snapshot> {
         wait_until_flushed::<C>(&self.machine.store, &self.machine.progress).await?;
-        self.machine.snapshot()
+        describe(self.machine.store.snapshot())
     }
 }
 

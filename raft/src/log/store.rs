@@ -25,7 +25,7 @@ use storage::{Log, LogMetaKey, codec};
 use tokio::sync::oneshot;
 
 /// The most bytes of entries in one append. A larger entry travels alone.
-const APPEND_BYTES_MAX: usize = 128 << 10;
+pub(crate) const APPEND_BYTES_MAX: usize = 128 << 10;
 /// Entries read at a time.
 const READ_STEP: usize = 64;
 
@@ -112,7 +112,8 @@ pub(crate) fn entry_at(log: &Log, index: u64) -> io::Result<Option<RaftEntry>> {
     log.read(index..index.saturating_add(1))?.first().map(|record| read_record(record)).transpose()
 }
 
-/// An entry for readers outside of consensus: its index and its command. `None` for consensus' own entries.
+/// An entry for readers outside of consensus: its index and its command. `None` for consensus' own entries, and
+/// for all of an edge.
 pub type LoggedEntry = (u64, Option<registry::StampedRequest>);
 
 /// The entries of `range` in order, as many as fit in `max_bytes`, but at least one. Ends early if the log does.
@@ -138,7 +139,7 @@ pub fn read_commands(log: &Log, range: Range<u64>, max_bytes: usize) -> io::Resu
             let RaftEntry { log_id, payload } = read_record(&record)?;
             let command = match payload {
                 Payload::Normal(command) => Some(command),
-                Payload::Blank | Payload::Membership(_) => None,
+                Payload::Blank | Payload::Membership(_) | Payload::Public(_) => None,
             };
             found.push((log_id.index, command));
         }

@@ -6,6 +6,8 @@
 //! it has repeated term 2           its entry 150 has another time and svTRID
 //! it has purged entry 150          its journal, which is never purged, has another last row up to 150
 //! ```
+//! An edge has the same log IDs, times and svTRIDs, but a short log, and only the journal's last row. A voter that has not
+//! reached that row yet compares its time.
 
 use crate::{
     apply::state_machine::replication_meta,
@@ -14,7 +16,8 @@ use crate::{
 };
 use registry::{
     SvTrid, Timestamp,
-    engine::{journal::JournalKey, tables::JOURNAL},
+    engine::journal::JournalKey,
+    public::{self, JournalEnd},
 };
 use serde::{Deserialize, Serialize};
 use std::{cmp::Ordering, io};
@@ -32,6 +35,7 @@ impl EntryFingerprint {
     pub(crate) fn of(entry: &RaftEntry) -> EntryFingerprint {
         let command = match &entry.payload {
             Payload::Normal(stamped) => Some((stamped.at, stamped.request.svtrid)),
+            Payload::Public(command) => Some((command.at, command.svtrid)),
             Payload::Blank | Payload::Membership(_) => None,
         };
         EntryFingerprint { id: entry.log_id, command }
@@ -51,7 +55,7 @@ pub(crate) struct LogSample {
     last: Option<EntryFingerprint>,
     /// At the requester's commit index, if that entry is committed here and not purged.
     requested: Option<EntryFingerprint>,
-    /// Up to the last entry that both have applied.
+    /// Up to the last entry that both have applied, or else up to an edge's last one.
     journal: Option<JournalFingerprint>,
 }
 
@@ -129,8 +133,9 @@ impl<'a> CommittedLog<'a> {
         }
 
         // The entries decide if they can, because a journal also differs in a state that is merely wrong.
-        let differs =
-            |theirs: JournalFingerprint| self.journal(theirs.up_to).is_some_and(|own| own != theirs);
+        let differs = |theirs: JournalFingerprint| {
+            self.journal(theirs.up_to).is_some_and(|own| own != theirs) || self.is_too_early(theirs)
+        };
         if !has_common_command && sample.journal.is_some_and(differs) {
             return Ok(LogRelation::Conflict);
         }
@@ -180,8 +185,20 @@ impl<'a> CommittedLog<'a> {
         if up_to == 0 || view.header().index < up_to {
             return None;
         }
-        let last_row = view.first_fields_rev(&JOURNAL, ..=(up_to, u16::MAX)).next().transpose().ok()?;
-        Some(JournalFingerprint { up_to, last_row })
+        // An edge knows only its last row.
+        [up_to, view.header().index].into_iter().find_map(|up_to| {
+            match public::last_journal_entry(&view, up_to).ok()? {
+                JournalEnd::Known(last_row) => Some(JournalFingerprint { up_to, last_row }),
+                JournalEnd::Unknown => None,
+            }
+        })
+    }
+
+    /// Whether a row of a later entry is older than this state. Along one log, the time never runs backwards.
+    fn is_too_early(&self, theirs: JournalFingerprint) -> bool {
+        let (Some(store), Some(((index, _), at))) = (self.store, theirs.last_row) else { return false };
+        let view = store.view();
+        index > view.header().index && at.0 < view.header().state_time
     }
 }
 

@@ -189,6 +189,8 @@ pub(crate) enum AppendResponse {
     /// The log lacks the entry before the request's entries.
     Conflict,
     HigherVote(Vote),
+    /// The entries have public rows, and this node has no sound public state to apply them to.
+    NeedsSnapshot,
 }
 
 impl AppendResponse {
@@ -211,6 +213,10 @@ pub(crate) struct HintedResponse {
 }
 
 impl HintedResponse {
+    pub(crate) fn plain(response: AppendResponse) -> HintedResponse {
+        HintedResponse { response, hint: None }
+    }
+
     pub(crate) fn new<C: TypeConfig>(result: &AppendResult<C>) -> HintedResponse {
         let hint = match result {
             Err(AppendError::Conflict { hint: Some(hint), .. }) => Some(hint.log_ids.clone()),

@@ -2,6 +2,7 @@
 //!
 //! These are values and checks. They may not know the running node, and send no request themselves.
 
+pub(crate) mod access;
 pub(crate) mod messages;
 pub(crate) mod snapshot_parts;
 pub(crate) mod snapshot_tracker;

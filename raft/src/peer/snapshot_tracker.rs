@@ -99,6 +99,13 @@ impl<C: TypeConfig> SnapshotSender<C> {
         retry_pause(sent.failures)
     }
 
+    /// Called when the peer has installed a snapshot.
+    pub(crate) fn record_success(&self, peer: u64) {
+        if let Some(sent) = self.to.lock().get_mut(&peer) {
+            sent.failures = 0;
+        }
+    }
+
     /// Stops keeping log for a node that is no longer a member.
     pub(crate) fn forget(&self, peer: u64) {
         self.to.lock().remove(&peer);

@@ -71,6 +71,10 @@ pub(crate) enum InvalidMessage {
     NoHigherVote,
     #[error("it grants a different vote than requested")]
     WrongVoteGranted,
+    #[error("it asks for a snapshot of public rows, but was sent none")]
+    UnexpectedSnapshotRequest,
+    #[error("its snapshot is for a node with another role")]
+    SnapshotForOtherRole,
 }
 
 impl<C: TypeConfig> PeerRequest<C> {
@@ -259,9 +263,9 @@ pub(crate) fn validate_against_committed(
 /// The facts about an append that its response must match.
 pub(crate) struct SentAppend {
     pub(crate) vote: Vote,
-    prev: Option<LogId>,
+    pub(crate) prev: Option<LogId>,
     /// The last entry, or `prev` without entries.
-    last: Option<LogId>,
+    pub(crate) last: Option<LogId>,
 }
 
 impl SentAppend {
@@ -294,6 +298,7 @@ impl SentAppend {
         match response {
             AppendResponse::Success => Ok(Ok(self.last)),
             AppendResponse::PartialSuccess(_) => Err(InvalidMessage::PartialSuccess),
+            AppendResponse::NeedsSnapshot => Err(InvalidMessage::UnexpectedSnapshotRequest),
             AppendResponse::Conflict => match self.prev {
                 None => Err(InvalidMessage::ConflictBeforeFirstEntry),
                 // without entries, a leader refers only to what the peer has acknowledged

@@ -2,14 +2,18 @@
 //!
 //! A node whose digest differs from that of a majority of the voters withdraws: it must neither answer nor vote. If no
 //! digest has a majority, nobody can tell which is right. Then all are reported, and no node withdraws.
+//!
+//! An edge has only public rows, so its digest is compared with that of a fresh derivation. If it differs, the edge takes a
+//! snapshot and keeps serving: a defect in the derivation would otherwise close all edges at once.
 
 use crate::{
+    apply::public_snapshot::PUBLIC_ROWS,
     network::{Network, PeerCallError, RemoteError},
     peer::{self, messages::PeerRequest, snapshot_parts::DiskWorkMode},
     shared_node_state::Node,
     type_config::{RaftRole, TypeConfig},
 };
-use futures_util::future::join_all;
+use futures_util::future::{join, join_all};
 use openraft::type_config::TypeConfigExt;
 use parking_lot::Mutex;
 use registry::Unavailable;
@@ -24,7 +28,7 @@ use std::{
     thread,
     time::Duration,
 };
-use storage::{StorageError, View};
+use storage::{Read, SnapshotError, StorageError, View};
 use tokio::sync::{Notify, OwnedMutexGuard, oneshot};
 
 /// How long a member may take to reach a checkpoint.
@@ -45,6 +49,10 @@ pub(crate) enum DigestError {
     Spawn(io::Error),
     #[error("the recomputation ended early")]
     Aborted,
+    #[error("the checkpoint came to the comparing node in a snapshot: try again")]
+    NoState,
+    #[error("the public rows can't be derived: {0}")]
+    Derivation(SnapshotError),
 }
 
 /// A node's digest after a checkpoint.
@@ -65,12 +73,27 @@ pub struct DigestComparison {
     pub majority: Option<u128>,
     /// `Err` if the member did not answer.
     pub members: BTreeMap<u64, Result<DigestReply, PeerCallError>>,
+    /// Set if members with only public rows were compared.
+    pub public: Option<PublicDigest>,
+}
+
+/// The digest of the public rows after a checkpoint, and the members that must have it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct PublicDigest {
+    pub digest: u128,
+    pub edges: BTreeSet<u64>,
 }
 
 impl DigestComparison {
+    /// The digest that a member must have, if it has only public rows.
+    pub fn public_digest_of(&self, id: u64) -> Option<u128> {
+        self.public.as_ref().filter(|public| public.edges.contains(&id)).map(|public| public.digest)
+    }
+
     /// Whether members have different digests, and none has a majority.
     pub fn is_undecided(&self) -> bool {
-        let known = self.members.values().filter_map(|reply| reply.as_ref().ok()?.recorded);
+        let full = self.members.iter().filter(|(id, _)| self.public_digest_of(**id).is_none());
+        let known = full.filter_map(|(_, reply)| reply.as_ref().ok()?.recorded);
         self.majority.is_none() && known.collect::<BTreeSet<_>>().len() > 1
     }
 
@@ -78,12 +101,13 @@ impl DigestComparison {
     /// a majority, all members that have one.
     pub fn differing(&self) -> Vec<u64> {
         let undecided = self.is_undecided();
-        let differs = |reply: &DigestReply| {
-            let other = reply.recorded.is_some() && reply.recorded != self.majority;
-            (other && (undecided || self.majority.is_some())) || matches!(reply.recomputed, Some(Err(_)))
+        let differs = |id: u64, reply: &DigestReply| {
+            let expected = self.public_digest_of(id).or(self.majority);
+            let other = reply.recorded.is_some() && reply.recorded != expected;
+            (other && (undecided || expected.is_some())) || matches!(reply.recomputed, Some(Err(_)))
         };
-        let members = self.members.iter();
-        members.filter(|(_, reply)| reply.as_ref().is_ok_and(differs)).map(|(id, _)| *id).collect()
+        let answered = self.members.iter().filter_map(|(id, reply)| Some((*id, reply.as_ref().ok()?)));
+        answered.filter(|(id, reply)| differs(*id, reply)).map(|(id, _)| id).collect()
     }
 
     /// The members that must withdraw: all that differ, or none if there is no majority.
@@ -128,15 +152,22 @@ impl<C: TypeConfig, N: Network> DigestChecker<C, N> {
     }
 
     /// Compares all members' digests after the checkpoint at `index`. Those that differ from the majority must
-    /// withdraw.
+    /// withdraw. `state` brings the state after the checkpoint; without it, edges with public rows are left out.
     pub(crate) async fn compare_all(
         &self,
         index: u64,
         recompute: bool,
+        state: Option<oneshot::Receiver<View>>,
     ) -> Result<DigestComparison, Unavailable> {
         // after this wait, the membership known here is that of the checkpoint
         self.wait_for_apply(index).await.map_err(|_| Unavailable::NoLeader)?;
-        let comparison = self.compare(index, recompute).await;
+        let edges = self.node.public_edges();
+        let comparison = match state {
+            Some(mut state) if !edges.is_empty() => {
+                self.compare_with_edges(index, recompute, edges, state.try_recv().ok()).await
+            }
+            _ => self.compare(index, recompute, &edges).await,
+        };
         if comparison.is_undecided() {
             let nodes = comparison.differing();
             tracing::error!(index, ?nodes, "states differ and none has a majority: no node is withdrawn");
@@ -194,7 +225,7 @@ impl<C: TypeConfig, N: Network> DigestChecker<C, N> {
             true => {
                 let guard = self.recomputing.clone().try_lock_owned();
                 let guard = guard.map_err(|_| DigestError::Busy)?;
-                Some(verify(self.node.store.view(), self.work, guard).await?.map_err(RemoteError::new))
+                Some(self.verify_rows(guard).await?.map_err(RemoteError::new))
             }
             false => None,
         };
@@ -212,20 +243,73 @@ impl<C: TypeConfig, N: Network> DigestChecker<C, N> {
         Ok(DigestReply { recomputed, ..reply })
     }
 
-    async fn compare(&self, index: u64, recompute: bool) -> DigestComparison {
-        let members = self.node.members();
+    async fn fetch_digests(
+        &self,
+        ids: BTreeSet<u64>,
+        index: u64,
+        recompute: bool,
+    ) -> BTreeMap<u64, Result<DigestReply, PeerCallError>> {
         let asked =
-            members.keys().map(|id| async move { (*id, self.fetch_digest(*id, index, recompute).await) });
-        let replies: BTreeMap<u64, Result<DigestReply, PeerCallError>> =
-            join_all(asked).await.into_iter().collect();
-        let voters =
-            members.iter().filter(|(_, m)| m.role == RaftRole::Voter).map(|(id, _)| *id).collect::<Vec<_>>();
-        DigestComparison { index, majority: majority(&voters, &replies), members: replies }
+            ids.into_iter().map(|id| async move { (id, self.fetch_digest(id, index, recompute).await) });
+        join_all(asked).await.into_iter().collect()
     }
 
-    /// Called when a peer says that this node's state differs. The node checks this itself before it believes it.
+    /// Compares the members that have all rows, which are those outside of `edges`.
+    async fn compare(&self, index: u64, recompute: bool, edges: &BTreeSet<u64>) -> DigestComparison {
+        let members = self.node.members();
+        let full: BTreeSet<u64> = members.keys().copied().filter(|id| !edges.contains(id)).collect();
+        let replies = self.fetch_digests(full, index, recompute).await;
+        let voters =
+            members.iter().filter(|(_, m)| m.role == RaftRole::Voter).map(|(id, _)| *id).collect::<Vec<_>>();
+        DigestComparison { index, majority: majority(&voters, &replies), members: replies, public: None }
+    }
+
+    async fn compare_with_edges(
+        &self,
+        index: u64,
+        recompute: bool,
+        edges: BTreeSet<u64>,
+        state: Option<View>,
+    ) -> DigestComparison {
+        // A checkpoint that was sent twice has two indexes.
+        let state_index = state.as_ref().map_or(index, |view| view.header().index);
+        let of_edges = self.fetch_digests(edges.clone(), state_index, recompute);
+        let (mut comparison, replies) = join(self.compare(index, recompute, &edges), of_edges).await;
+
+        match self.public_digest(state).await {
+            Ok(digest) => {
+                comparison.members.extend(replies);
+                comparison.public = Some(PublicDigest { digest, edges });
+            }
+            Err(error) => {
+                tracing::warn!(index, %error, "the edges' digests were not compared");
+                let unknown = PeerCallError::Lost(error.to_string());
+                comparison.members.extend(edges.into_iter().map(|id| (id, Err(unknown.clone()))));
+            }
+        }
+        comparison
+    }
+
+    async fn public_digest(&self, state: Option<View>) -> Result<u128, DigestError> {
+        let view = state.ok_or(DigestError::NoState)?;
+        let guard = self.recomputing.clone().lock_owned().await;
+        scan(self.work, guard, move || view.derived_digest(PUBLIC_ROWS))
+            .await?
+            .map_err(DigestError::Derivation)
+    }
+
+    /// Whether the rows match the digest in the header.
+    async fn verify_rows(&self, guard: OwnedMutexGuard<()>) -> Result<Result<(), StorageError>, DigestError> {
+        let view = self.node.store.view();
+        scan(self.work, guard, move || storage::verify_digest(&view)).await
+    }
+
+    /// Called when a peer says that this node's state differs. The node checks this itself before it believes it. An
+    /// edge can't, and loses nothing by a snapshot.
     pub(crate) async fn handle_withdrawal(&self, index: u64) {
-        if !self.quarantine.is_checking.swap(true, Ordering::AcqRel) {
+        if self.node.progress.is_public() {
+            self.node.progress.request_snapshot();
+        } else if !self.quarantine.is_checking.swap(true, Ordering::AcqRel) {
             self.verify_own_state(index).await;
             self.quarantine.is_checking.store(false, Ordering::Release);
         }
@@ -233,7 +317,7 @@ impl<C: TypeConfig, N: Network> DigestChecker<C, N> {
 
     async fn verify_own_state(&self, index: u64) {
         let own = self.node.progress.checkpoint_digest(index);
-        let found = self.compare(index, false).await;
+        let found = self.compare(index, false, &self.node.public_edges()).await;
 
         let reason = match (own, found.majority) {
             (Some(own), Some(majority)) if own != majority => {
@@ -243,7 +327,7 @@ impl<C: TypeConfig, N: Network> DigestChecker<C, N> {
             }
             _ => {
                 let guard = self.recomputing.clone().lock_owned().await;
-                match verify(self.node.store.view(), self.work, guard).await {
+                match self.verify_rows(guard).await {
                     // The store has noted a mismatch, and the scrub finds out whether all nodes have it.
                     Ok(Ok(()) | Err(StorageError::DigestMismatch { .. })) => return,
                     Ok(Err(error)) => error.to_string(),
@@ -269,24 +353,24 @@ fn majority(voters: &[u64], replies: &BTreeMap<u64, Result<DigestReply, PeerCall
     counts.into_iter().find(|(_, count)| *count > voters.len() / 2).map(|(digest, _)| digest)
 }
 
-/// Hashes all rows. Only one scan runs at a time.
+/// Runs `hash`, which reads all rows. Only one scan runs at a time.
 ///
 /// # Errors
 /// The scan failed, which says nothing about the rows.
-async fn verify(
-    view: View,
+async fn scan<T: Send + 'static>(
     work: DiskWorkMode,
     guard: OwnedMutexGuard<()>,
-) -> Result<Result<(), StorageError>, DigestError> {
+    hash: impl FnOnce() -> T + Send + 'static,
+) -> Result<T, DigestError> {
     if work == DiskWorkMode::Inline {
-        return Ok(storage::verify_digest(&view));
+        return Ok(hash());
     }
     let (sender, digest) = oneshot::channel();
-    let scan = move || {
-        let found = storage::verify_digest(&view);
+    let run = move || {
+        let found = hash();
         drop((sender.send(found), guard));
     };
-    let started = thread::Builder::new().name("recompute".into()).spawn(scan);
+    let started = thread::Builder::new().name("recompute".into()).spawn(run);
     started.map_err(DigestError::Spawn)?;
     digest.await.map_err(|_| DigestError::Aborted)
 }
@@ -298,7 +382,7 @@ mod tests {
     fn compared(voters: &[u64], digests: &[(u64, Option<u128>)]) -> DigestComparison {
         let reply = |recorded| Ok(DigestReply { recorded, recomputed: None });
         let members: BTreeMap<_, _> = digests.iter().map(|(id, digest)| (*id, reply(*digest))).collect();
-        DigestComparison { index: 7, majority: majority(voters, &members), members }
+        DigestComparison { index: 7, majority: majority(voters, &members), members, public: None }
     }
 
     #[test]
@@ -316,5 +400,15 @@ mod tests {
         // a single digest without a majority contradicts nobody
         let alone = compared(&[1, 2, 3], &[(1, Some(5)), (2, None), (3, None)]);
         assert_eq!((alone.is_undecided(), alone.differing()), (false, vec![]));
+    }
+
+    #[test]
+    fn an_edge_is_held_to_the_public_digest_and_contradicts_no_voter() {
+        let public = Some(PublicDigest { digest: 8, edges: BTreeSet::from([4, 5]) });
+        for second in [Some(5), None] {
+            let digests = [(1, Some(5)), (2, second), (3, None), (4, Some(8)), (5, Some(5))];
+            let found = DigestComparison { public: public.clone(), ..compared(&[1, 2, 3], &digests) };
+            assert_eq!((found.is_undecided(), found.to_quarantine()), (false, vec![5]));
+        }
     }
 }

@@ -35,6 +35,8 @@ pub enum OffsetVerdict {
     Alone,
     /// Too few voters have answered, or the offset keeps changing.
     Undecided,
+    /// This is an edge, whose rows no voter has. A snapshot replaces them.
+    Replaced,
 }
 
 /// The offset of a node's digest after an entry.
@@ -70,6 +72,10 @@ impl<C: TypeConfig, N: Network> OffsetCheck<C, N> {
 
     /// `found` is the offset of a state that this node has had.
     pub(crate) async fn verdict(&self, found: u128) -> OffsetVerdict {
+        if self.node.progress.is_public() {
+            self.node.progress.request_snapshot();
+            return OffsetVerdict::Replaced;
+        }
         let voters = self.node.voters();
         if voters == [self.node.id] {
             return OffsetVerdict::Alone;

@@ -60,6 +60,8 @@ pub enum RepairError {
         "the cluster's members may have changed after the backup, and the archived log doesn't record them"
     )]
     UnknownMembers,
+    #[error("that state is for a node with another role: an edge has only public rows")]
+    OtherRole,
     #[error(transparent)]
     Snapshot(#[from] SnapshotError),
     #[error(transparent)]
@@ -148,8 +150,18 @@ impl<N: Network> StateDownload<N> {
         let min_index = log::store::purged(log)?.map_or(0, |id| id.index);
         let offer: RepairOffer = peer.call(PeerRequest::RepairBegin { min_index }, OFFER_TIMEOUT).await?;
 
-        let last = replication_meta(&offer.header)?.last_log_id;
-        let last = last.filter(|id| id.index == offer.header.index).ok_or(RepairError::ContradictsLog)?;
+        let offered = replication_meta(&offer.header)?;
+        let incarnation =
+            log.get_meta(LogMetaKey::Incarnation).map(|bytes| codec::decode_record::<u128>(&bytes));
+        let had_public_state = log.get_meta(LogMetaKey::Public).is_some();
+        if !offered.suits(incarnation.transpose()?.unwrap_or_default(), had_public_state) {
+            return Err(RepairError::OtherRole);
+        }
+
+        let last = offered
+            .last_log_id
+            .filter(|id| id.index == offer.header.index)
+            .ok_or(RepairError::ContradictsLog)?;
         ensure_fits(log, last)?;
         Ok(StateDownload { peer, offer, last })
     }

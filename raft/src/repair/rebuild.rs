@@ -28,7 +28,7 @@ use registry::{
     },
 };
 use std::{collections::BTreeSet, io, sync::Arc};
-use storage::{Log, Read, StorageError, Store, codec};
+use storage::{Log, LogMetaKey, Read, StorageError, Store, codec};
 
 /// How many entries are applied in one transaction. Some have a megabyte.
 const BATCH: usize = 64;
@@ -77,8 +77,11 @@ impl StateRebuild {
     /// `store` is empty, or has a state of this cluster with its remembered outcomes.
     ///
     /// # Errors
-    /// The replication data in its header can't be read.
+    /// The replication data in its header can't be read, or the log is an edge's, which has no commands.
     pub fn new(store: Arc<Store>, log: Arc<Log>) -> Result<StateRebuild, RepairError> {
+        if log.get_meta(LogMetaKey::Public).is_some() {
+            return Err(RepairError::OtherRole);
+        }
         let head = replication_meta(store.view().header())?;
         Ok(StateRebuild { store, log, head, may_lack_membership: false })
     }

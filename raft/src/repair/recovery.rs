@@ -70,6 +70,7 @@ pub fn bootstrap_from_copy(
         last_log_id: Some(last),
         membership: Membership::new(Some(last), membership),
         history,
+        is_public: false,
     };
     store.begin().commit(index, codec::encode_record(&head).into());
     flush_store(store)?;

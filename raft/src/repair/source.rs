@@ -1,12 +1,16 @@
-//! Sends this node's state to a peer whose own is damaged. The peer asks for each part; see `download.rs`.
+//! Sends this node's state to a peer whose own is damaged. The peer asks for each part; see `download.rs`. Only
+//! a known voter or standby gets more than the public rows.
 //!
 //! Only one snapshot is sent to a peer at a time. So a transfer must keep up a rate, and a node that
 //! is not a voter yields to voters and can't begin one after the other.
 
 use crate::{
-    apply::state_machine::wait_until_flushed,
+    apply::{public_snapshot, state_machine::wait_until_flushed},
     network::Network,
-    peer::snapshot_parts::{DiskWorkMode, Encoding, OutgoingParts, RESUME_TIMEOUT, RETRY_PAUSE, WINDOW},
+    peer::{
+        access::DataAccess,
+        snapshot_parts::{DiskWorkMode, Encoding, OutgoingParts, RESUME_TIMEOUT, RETRY_PAUSE, WINDOW},
+    },
     shared_node_state::Node,
     type_config::TypeConfig,
 };
@@ -45,6 +49,10 @@ pub(crate) enum SourceError {
     Starting,
     #[error("it has not applied entry {0} yet")]
     Behind(u64),
+    #[error("it is an edge")]
+    Edge,
+    #[error("it has not applied the entry that added this node yet")]
+    UnknownPeer,
     #[error("its digest differs from that of another node")]
     Differs,
     #[error("it was asked less than a minute ago")]
@@ -102,6 +110,9 @@ impl<C: TypeConfig, N: Network> RepairSource<C, N> {
 
     /// Decides whether `to` may begin a transfer, and ends one that must make way for it.
     pub(crate) async fn admit(&self, to: u64, min_index: u64) -> Result<(), SourceError> {
+        if self.node.progress.is_public() {
+            return Err(SourceError::Edge);
+        }
         if self.node.store.applied() < min_index.max(1) {
             return Err(SourceError::Behind(min_index.max(1)));
         }
@@ -122,11 +133,7 @@ impl<C: TypeConfig, N: Network> RepairSource<C, N> {
     }
 
     pub(crate) async fn begin(self: &Arc<Self>, to: u64, min_index: u64) -> Result<RepairOffer, SourceError> {
-        // The last flush is preferred: the older the state, the likelier it is that the peer's log continues it.
-        if self.node.store.flushed_index() < min_index.max(1) {
-            wait_until_flushed::<C>(&self.node.store, &self.node.progress).await?;
-        }
-        let snapshot = Arc::new(self.node.store.snapshot());
+        let snapshot = Arc::new(self.snapshot_for(to, min_index).await?);
         let permit = self.reserve(&snapshot, to).await?;
         let header = snapshot.header().clone();
         tracing::info!(to, index = header.index, "sending the state to a node that repairs itself");
@@ -147,6 +154,25 @@ impl<C: TypeConfig, N: Network> RepairSource<C, N> {
         });
         drop(C::spawn(drop_when_slow(Arc::downgrade(self), number)));
         Ok(RepairOffer { transfer: number, header })
+    }
+
+    async fn snapshot_for(&self, to: u64, min_index: u64) -> Result<Snapshot, SourceError> {
+        let Node { store, progress, .. } = &*self.node;
+        // The last flush is preferred: the older the state, the likelier it is that the peer's log continues it.
+        if store.flushed_index() < min_index.max(1) {
+            wait_until_flushed::<C>(store, progress).await?;
+        }
+
+        // The snapshot comes first, because the access holds only for what is applied before it is decided.
+        let full = store.snapshot();
+        match self.node.access_of(to) {
+            DataAccess::Full => Ok(full),
+            DataAccess::PublicRows => {
+                drop(full);
+                Ok(public_snapshot::take::<C>(store, progress).await?)
+            }
+            DataAccess::Undecided => Err(SourceError::UnknownPeer),
+        }
     }
 
     /// For a voter, a snapshot to a standby or an edge makes way. Its sender checks that after each [`RETRY_PAUSE`].

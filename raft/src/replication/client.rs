@@ -2,12 +2,16 @@
 
 use super::{
     batching::batch_requests,
+    edge_feed::EdgeFeed,
     log_comparison::LogComparisons,
     pipeline::{AppendSender, pipeline},
     snapshot_transfer::OutgoingSnapshot,
 };
 use crate::{
-    apply::state_machine::{Snapshot, SnapshotHandle},
+    apply::{
+        progress::ApplyProgress,
+        state_machine::{Snapshot, SnapshotHandle},
+    },
     deadlines,
     election_pacing::ElectionPacing,
     log_conflict::committed_log::LogRelation,
@@ -15,6 +19,7 @@ use crate::{
     network::{Network, PeerCallError, TrafficClass},
     peer::{
         self,
+        access::DataAccess,
         messages::{AppendResponse, HintedResponse, PeerRequest},
         snapshot_parts::DiskWorkMode,
         snapshot_tracker::SnapshotSender,
@@ -23,7 +28,11 @@ use crate::{
     },
     type_config::{NodeInfo, Payload, RaftEntry, RaftRole, TypeConfig, Vote},
 };
-use futures_util::{Stream, StreamExt, future::BoxFuture, stream::BoxStream};
+use futures_util::{
+    Stream, StreamExt,
+    future::{BoxFuture, Either, select},
+    stream::BoxStream,
+};
 use openraft::{
     OptionalSend,
     errors::{NetworkError, RPCError, ReplicationClosed, StreamingError, Unreachable},
@@ -38,13 +47,14 @@ use parking_lot::Mutex;
 use serde::de::DeserializeOwned;
 use std::{
     future::Future,
+    pin::pin,
     sync::{
         Arc,
         atomic::{AtomicBool, Ordering},
     },
     time::Duration,
 };
-use storage::codec;
+use storage::{Log, Store, codec};
 
 /// How long a peer may take for an append or a vote, besides its way there and its syncs. Only heartbeats to voters end
 /// sooner.
@@ -63,13 +73,18 @@ pub(crate) struct PeerClientFactory<C: TypeConfig, N> {
     pub(crate) leader_state: Arc<LeaderState<C>>,
     pub(crate) pacing: Arc<ElectionPacing<C>>,
     pub(crate) work: DiskWorkMode,
+    pub(crate) store: Arc<Store>,
+    pub(crate) log: Arc<Log>,
+    pub(crate) progress: Arc<ApplyProgress>,
 }
 
 impl<C: TypeConfig, N: Network> RaftNetworkFactory<C> for PeerClientFactory<C, N> {
     type Network = PeerClient<C, N>;
 
     async fn new_client(&mut self, target: u64, node: &NodeInfo) -> PeerClient<C, N> {
+        let feed = || EdgeFeed::new(target, self.store.clone(), self.log.clone(), self.progress.clone());
         PeerClient {
+            edge: (node.role == RaftRole::Edge).then(feed),
             net: self.net.clone(),
             comparisons: self.comparisons.clone(),
             id: target,
@@ -94,6 +109,8 @@ pub(crate) struct PeerClient<C: TypeConfig, N> {
     comparisons: Arc<LogComparisons<C, N>>,
     id: u64,
     node: NodeInfo,
+    /// Set if the peer is an edge. Every entry and snapshot must then pass it.
+    edge: Option<EdgeFeed>,
     snapshot_sender: Arc<SnapshotSender<C>>,
     leader_state: Arc<LeaderState<C>>,
     pacing: Arc<ElectionPacing<C>>,
@@ -124,6 +141,10 @@ fn rpc_error<C: TypeConfig>(error: PeerCallError) -> RPCError<C> {
     }
 }
 
+fn not_sent<C: TypeConfig>(error: &(impl std::error::Error + 'static)) -> StreamingError<C> {
+    StreamingError::Unreachable(Unreachable::new(error))
+}
+
 /// Starting at this level saves a second pass if a heartbeat comes before a registrar's command.
 fn min_level(entries: &[RaftEntry]) -> u8 {
     let levels = entries.iter().map(|entry| match &entry.payload {
@@ -142,6 +163,7 @@ impl<C: TypeConfig, N: Network> AppendSender<C> for PeerClient<C, N> {
         has_predecessor: bool,
     ) -> (usize, impl Future<Output = AnsweredAppend> + Send) {
         let sent = self.announce(&append);
+        let local_response = self.edge.as_ref().and_then(|edge| edge.local_response(&sent, has_predecessor));
 
         // Voters are ranked by how fast they answer appends with entries. Writes wait for the fastest.
         let counts_for_ranking = self.node.role == RaftRole::Voter && !append.entries.is_empty();
@@ -154,6 +176,9 @@ impl<C: TypeConfig, N: Network> AppendSender<C> for PeerClient<C, N> {
         let size_bytes = bytes.len();
 
         let call = async move {
+            if let Some(response) = local_response {
+                return AnsweredAppend { sent, has_predecessor, response };
+            }
             let response = match self.ensure_continues_log(sent.vote, TrafficClass::Entries).await {
                 Ok(()) => self.send_append(TrafficClass::Entries, bytes).await,
                 Err(error) => Err(error),
@@ -253,8 +278,84 @@ impl<C: TypeConfig, N: Network> PeerClient<C, N> {
         let sent = self.announce(&append);
         let request = peer::messages::encode(&PeerRequest::Append(append));
         let response = self.send_append(TrafficClass::Raft, request).await;
-        let response = response.map(|response| HintedResponse { response, hint: None });
+        let response = response.map(HintedResponse::plain);
         self.validate(AnsweredAppend { sent, has_predecessor: false, response }).await
+    }
+
+    /// The index up to which the peer has acknowledged this leader's log.
+    fn acknowledged_index(&self) -> Option<u64> {
+        self.leader_state.matched(self.id).max(self.appends.lock().acknowledged)
+    }
+
+    /// Like [`PeerClient::validate`], but an edge that needs a snapshot gets it first. openraft sends one only for a purged
+    /// log, and has no trigger for it.
+    async fn complete(&self, mut append: AnsweredAppend) -> Result<AppendResult<C>, RPCError<C>> {
+        if let (Some(edge), Ok(response)) = (&self.edge, &append.response)
+            && !append.has_predecessor
+            && edge.needs_snapshot(&append.sent, response, self.acknowledged_index())
+        {
+            let vote = append.sent.vote;
+            match select(self.send_public_snapshot(edge, vote), pin!(edge.deposed::<C>(vote))).await {
+                Either::Left((Ok(_), _)) => {}
+                Either::Left((Err(error), _)) => return Err(RPCError::Unreachable(Unreachable::new(&error))),
+                Either::Right(_) => return Err(rpc_error(PeerCallError::Lost("no longer leads".into()))),
+            }
+            // The append's entries were applied, so the snapshot covers them.
+            append.response = Ok(HintedResponse::plain(AppendResponse::Success));
+        }
+        self.validate(append).await
+    }
+
+    /// Sends `snapshot`, or what the peer may get of it.
+    async fn send_snapshot(
+        &self,
+        vote: Vote,
+        snapshot: Snapshot,
+    ) -> Result<SnapshotResponse<C>, StreamingError<C>> {
+        if let Some(edge) = &self.edge {
+            match edge.access() {
+                DataAccess::Full => {}
+                DataAccess::PublicRows => {
+                    drop(snapshot);
+                    return self.send_public_snapshot(edge, vote).await;
+                }
+                DataAccess::Undecided => {
+                    let reason = "the entry that adds this edge is not applied yet";
+                    return Err(StreamingError::Unreachable(Unreachable::from_string(reason)));
+                }
+            }
+        }
+        self.prepare_snapshot(vote).await?.send(vote, snapshot).await
+    }
+
+    /// Boxed, because it would enlarge the future of every append.
+    fn send_public_snapshot<'s>(
+        &'s self,
+        edge: &'s EdgeFeed,
+        vote: Vote,
+    ) -> BoxFuture<'s, Result<SnapshotResponse<C>, StreamingError<C>>> {
+        Box::pin(async move {
+            // An edge that is down or waits for its turn is tried several times a second. That must not cost a flush.
+            edge.ensure_turn().map_err(|error| not_sent::<C>(&error))?;
+            let outgoing = self.prepare_snapshot(vote).await?;
+
+            let snapshot = edge.take_snapshot::<C>().await.map_err(|error| not_sent::<C>(&error))?;
+            let last = snapshot.meta.last_log_id;
+            let response = outgoing.send(vote, snapshot).await?;
+            edge.record_installed(last);
+            Ok(response)
+        })
+    }
+
+    /// Fails unless the peer answers, and may get a snapshot from this leader.
+    async fn prepare_snapshot(&self, vote: Vote) -> Result<OutgoingSnapshot<'_, C, N>, StreamingError<C>> {
+        self.ensure_not_aside().map_err(|error| not_sent::<C>(&error))?;
+        // A snapshot replaces everything, so no earlier comparison counts.
+        self.comparisons.invalidate(self.id);
+        self.ensure_continues_log(vote, TrafficClass::Raft).await.map_err(|error| not_sent::<C>(&error))?;
+
+        let PeerClient { net, id, node, snapshot_sender, leader_state, work, .. } = self;
+        Ok(OutgoingSnapshot { net, id: *id, node, snapshot_sender, leader_state, work: *work })
     }
 
     /// What a response means to openraft. Call it in the order of sending.
@@ -265,12 +366,11 @@ impl<C: TypeConfig, N: Network> PeerClient<C, N> {
         // The peer holds an append back until its log reaches the previous index. An old leader's entries can fill the
         // log that far, and then the append overtakes its predecessor. Such a conflict doesn't show that the peer lacks
         // entries, so it counts as a failed call, which openraft repeats.
-        if has_predecessor && response == AppendResponse::Conflict {
+        if has_predecessor && matches!(response, AppendResponse::Conflict | AppendResponse::NeedsSnapshot) {
             return Err(rpc_error(PeerCallError::Lost("an append has overtaken another".into())));
         }
 
-        let acknowledged_index = || self.leader_state.matched(self.id).max(self.appends.lock().acknowledged);
-        let validated = sent.validate::<C>(self.node.role, &response, acknowledged_index);
+        let validated = sent.validate::<C>(self.node.role, &response, || self.acknowledged_index());
         if matches!(validated, Err(InvalidMessage::ConflictInAcknowledged)) {
             self.remind_of_acknowledged(sent.vote).await;
         }
@@ -384,7 +484,11 @@ impl<C: TypeConfig, N: Network> RaftNetworkV2<C> for PeerClient<C, N> {
         let client = &*self;
         let batched =
             batch_requests(client.leader_state.clone(), client.id, client.node.role, requests).boxed();
-        let results = pipeline(client, batched).then(|append| client.validate(append)).boxed();
+        let allowed = match &client.edge {
+            Some(edge) => edge.filter::<C>(batched),
+            None => batched,
+        };
+        let results = pipeline(client, allowed).then(|append| client.complete(append)).boxed();
         Box::pin(std::future::ready(Ok(results)))
     }
 
@@ -432,16 +536,10 @@ impl<C: TypeConfig, N: Network> RaftNetworkV2<C> for PeerClient<C, N> {
         cancel: impl Future<Output = ReplicationClosed> + OptionalSend + 'static,
         _option: RPCOption,
     ) -> Result<SnapshotResponse<C>, StreamingError<C>> {
-        let unreachable = |error: PeerCallError| StreamingError::<C>::Unreachable(Unreachable::new(&error));
-        self.ensure_not_aside().map_err(unreachable)?;
-        // A snapshot replaces everything, so no earlier comparison counts.
-        self.comparisons.invalidate(self.id);
-        self.ensure_continues_log(vote, TrafficClass::Raft).await.map_err(unreachable)?;
-
-        let PeerClient { net, id, node, snapshot_sender, leader_state, work, .. } = self;
-        OutgoingSnapshot { net, id: *id, node, snapshot_sender, leader_state, work: *work }
-            .send(vote, snapshot, cancel)
-            .await
+        match select(pin!(self.send_snapshot(vote, snapshot)), pin!(cancel)).await {
+            Either::Left((sent, _)) => sent,
+            Either::Right((closed, _)) => Err(StreamingError::Closed(closed)),
+        }
     }
 
     /// openraft only logs the response.

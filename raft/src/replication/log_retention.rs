@@ -22,6 +22,10 @@ const SAMPLE: u64 = 256;
 const FRAME_MIN: u64 = 512;
 /// A purge must free at least this many entries, unless fewer are kept.
 const PURGE_MIN: u64 = 1_000;
+/// The most that an edge keeps. Nobody catches up from its log, which only shows a leader that was rolled back.
+const EDGE_KEEP_BYTES: u64 = 8 << 20;
+/// The size of a segment of an edge's log. A purge frees only whole segments, and two are kept for reuse.
+pub const EDGE_SEGMENT_BYTES: u64 = 2 << 20;
 
 /// How much more of the log a node keeps for a rebuild.
 #[derive(Clone, Copy, Debug)]
@@ -46,6 +50,7 @@ impl<C: TypeConfig, N: Network> Node<C, N> {
         keep_bytes: u64,
         backup: Option<BackupRetention>,
     ) -> io::Result<bool> {
+        let keep_bytes = if self.progress.is_public() { keep_bytes.min(EDGE_KEEP_BYTES) } else { keep_bytes };
         let Some(stored) = LogSize::estimate(&self.log)? else { return Ok(false) };
         let Some(wanted) = stored.surplus_end(keep_bytes) else { return Ok(false) };
         let allowed = backup.map_or(wanted, |backup| stored.purgeable_end(backup).min(wanted));
@@ -125,8 +130,10 @@ impl<C: TypeConfig, N: Network> Node<C, N> {
 /// The index and the time of the first command in `range`. The entries of consensus have no time.
 fn first_command(log: &Log, range: Range<u64>) -> io::Result<Option<(u64, Timestamp)>> {
     for index in range {
-        if let Some(Payload::Normal(command)) = entry_at(log, index)?.map(|entry| entry.payload) {
-            return Ok(Some((index, command.at)));
+        match entry_at(log, index)?.map(|entry| entry.payload) {
+            Some(Payload::Normal(command)) => return Ok(Some((index, command.at))),
+            Some(Payload::Public(command)) => return Ok(Some((index, command.at))),
+            Some(Payload::Blank | Payload::Membership(_)) | None => {}
         }
     }
     Ok(None)

@@ -4,6 +4,7 @@
 
 mod batching;
 pub(crate) mod client;
+mod edge_feed;
 pub(crate) mod log_comparison;
 pub(crate) mod log_retention;
 mod lost_acknowledgements;

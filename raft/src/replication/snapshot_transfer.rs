@@ -1,4 +1,5 @@
-//! Sends a snapshot to a node that needs log entries that were already purged.
+//! Sends a snapshot to a node that needs log entries that were already purged, or to an edge that needs rows which
+//! have left the ring.
 //!
 //! The sender reads the flushed state. The receiver builds a new state file from the stream and meanwhile serves the
 //! old one. Only the final switch, and the purge of the log, is up to openraft. Parts are sent on a separate lane, so
@@ -6,7 +7,10 @@
 //! receiver deletes what it has.
 
 use crate::{
-    apply::state_machine::{Snapshot, SnapshotHandle},
+    apply::{
+        public_log,
+        state_machine::{Snapshot, SnapshotHandle, replication_meta},
+    },
     network::{Network, PeerCallError, RemoteError, TrafficClass},
     peer::{
         self,
@@ -22,23 +26,17 @@ use crate::{
     shared_node_state::Node,
     type_config::{Meta, NodeInfo, RaftRole, TypeConfig, Vote},
 };
-use futures_util::{
-    StreamExt,
-    future::{Either, select},
-    stream::FuturesOrdered,
-};
+use futures_util::{StreamExt, stream::FuturesOrdered};
 use openraft::{
     async_runtime::WatchReceiver,
-    errors::{NetworkError, ReplicationClosed, StreamingError, Unreachable},
+    errors::{NetworkError, StreamingError, Unreachable},
     raft::SnapshotResponse,
     type_config::TypeConfigExt,
 };
 use serde::de::DeserializeOwned;
 use std::{
     collections::BTreeMap,
-    future::Future,
     io, iter,
-    pin::pin,
     sync::{Arc, Weak},
     thread,
     time::Duration,
@@ -64,20 +62,12 @@ pub(crate) struct OutgoingSnapshot<'a, C: TypeConfig, N> {
 }
 
 impl<C: TypeConfig, N: Network> OutgoingSnapshot<'_, C, N> {
-    /// Sends a snapshot and waits until it is installed, or until openraft cancels the transfer.
+    /// Sends a snapshot and waits until it is installed. Dropping the future cancels the transfer.
     pub(crate) async fn send(
         &self,
         vote: Vote,
         snapshot: Snapshot,
-        cancel: impl Future<Output = ReplicationClosed> + Send + 'static,
     ) -> Result<SnapshotResponse<C>, StreamingError<C>> {
-        match select(pin!(self.stream(vote, snapshot)), pin!(cancel)).await {
-            Either::Left((sent, _)) => sent,
-            Either::Right((closed, _)) => Err(StreamingError::Closed(closed)),
-        }
-    }
-
-    async fn stream(&self, vote: Vote, snapshot: Snapshot) -> Result<SnapshotResponse<C>, StreamingError<C>> {
         let SnapshotHandle::Flushed(source) = snapshot.snapshot else {
             let reason = "a received snapshot is installed, not sent on";
             return Err(StreamingError::Unreachable(Unreachable::from_string(reason)));
@@ -90,7 +80,8 @@ impl<C: TypeConfig, N: Network> OutgoingSnapshot<'_, C, N> {
 
         // check this before anything is sent: a receiver deletes its previous data when a new transfer begins
         self.yield_to_voter()?;
-        let permit = source.reserve_for_peer().map_err(|e| {
+        let reserved = if source.is_derived() { source.reserve_derived() } else { source.reserve_for_peer() };
+        let permit = reserved.map_err(|e| {
             if self.node.role == RaftRole::Voter {
                 self.snapshot_sender.record_waiting_voter(C::now());
             }
@@ -99,8 +90,15 @@ impl<C: TypeConfig, N: Network> OutgoingSnapshot<'_, C, N> {
 
         let index = announced.index;
         let begin = PeerRequest::SnapshotBegin(Box::new(announced));
-        let transfer: u64 = self.call(&begin, BEGIN_TIMEOUT).await.map_err(streaming_error::<C>)?;
-        let sent = self.complete(vote, transfer, index, source, permit).await;
+        let sent = match self.call::<u64>(&begin, BEGIN_TIMEOUT).await {
+            Ok(transfer) => self.complete(vote, transfer, index, source, permit).await,
+            // Each attempt costs a flush, so an edge that refuses gets the pause too.
+            Err(error) if source.is_derived() => {
+                drop((source, permit));
+                Err(streaming_error::<C>(error))
+            }
+            Err(error) => return Err(streaming_error::<C>(error)),
+        };
         if let Err(error) = &sent {
             tracing::info!(to = self.id, index, %error, "a snapshot was not delivered; it is sent again");
             // this releases the snapshot first, so the next attempt uses a newer one
@@ -128,6 +126,7 @@ impl<C: TypeConfig, N: Network> OutgoingSnapshot<'_, C, N> {
             StreamingError::Unreachable(Unreachable::from_string(reason))
         })?;
 
+        self.snapshot_sender.record_success(self.id);
         tracing::info!(to = self.id, index, parts = count, "the peer has installed the snapshot");
         Ok(response)
     }
@@ -301,6 +300,12 @@ impl<C: TypeConfig, N: Network> SnapshotReceiver<C, N> {
         from: u64,
         announced: SnapshotOffer,
     ) -> Result<u64, ReceiveError> {
+        let has_public_state = self.node.progress.is_public();
+        let offered = replication_meta(&announced.header());
+        if !offered.is_ok_and(|offered| offered.suits(self.node.incarnation, has_public_state)) {
+            return Err(InvalidMessage::SnapshotForOtherRole.into());
+        }
+
         let mut inbox = self.open.lock().await;
         if let Some(old) = inbox.1.take() {
             old.cancel().await;
@@ -380,6 +385,9 @@ impl<C: TypeConfig, N: Network> SnapshotReceiver<C, N> {
         peer::validation::validate_against_committed(meta.last_log_id.as_ref(), committed.as_ref())?;
         let snapshot = Snapshot { meta, snapshot: SnapshotHandle::Staged(Box::new(staged)) };
         let installed = self.node.raft.install_full_snapshot(vote, snapshot).await;
+        if self.node.progress.is_public() {
+            public_log::delete_private_segments(self.node.log.clone()).await;
+        }
         installed.map(|response| response.vote).map_err(|e| ReceiveError::Raft(e.to_string()))
     }
 }

@@ -3,11 +3,11 @@
 #![allow(dead_code, reason = "each test program uses a part of it")]
 
 use openraft::{
-    Entry, EntryPayload, LogId,
+    Entry, LogId,
     impls::leader_id_adv::LeaderId,
     raft::{AppendEntriesRequest, SnapshotResponse, TransferLeaderRequest, VoteResponse},
 };
-use raft::{LiveConfig, NodeInfo};
+use raft::{LiveConfig, NodeInfo, Payload};
 use serde::Serialize;
 use storage::codec;
 
@@ -15,7 +15,7 @@ type Leader = LeaderId<u64, u64>;
 type Vote = openraft::impls::Vote<Leader>;
 
 /// The position of that request, which the list below doesn't reach.
-const PIPELINED_APPEND: u32 = 29;
+pub const PIPELINED_APPEND: u32 = 29;
 
 /// The requests between nodes, as encoded. Some variants leave out their content.
 #[derive(Serialize)]
@@ -78,7 +78,7 @@ pub fn forged_requests(from: u64, to: u64, term: u64) -> Vec<Vec<u8>> {
     for (leader, committed) in [(from, true), (from, false), (to, true), (to, false), (u64::MAX, true)] {
         let vote = vote(term, leader, committed);
         let last = id(term, leader, u64::MAX);
-        let entry = Entry { log_id: last, payload: EntryPayload::Blank };
+        let entry = Entry { log_id: last, payload: Payload::Blank };
         let ask = |last_log_id| VoteRequest { vote, last_log_id, leadership_transfer: true };
         let append = |prev_log_id, entries, leader_commit| {
             PeerRequest::Append(AppendEntriesRequest { vote, prev_log_id, entries, leader_commit })

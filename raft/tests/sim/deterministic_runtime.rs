@@ -28,7 +28,7 @@ use tokio::task::{AbortHandle, JoinHandle};
 declare_raft_types!(
     /// The production types with the simulated runtime.
     pub Sim: D = <LiveConfig as RaftTypeConfig>::D, R = <LiveConfig as RaftTypeConfig>::R, NodeId = u64, Node = NodeInfo,
-        AsyncRuntime = SimRuntime
+        Payload = raft::Payload, AsyncRuntime = SimRuntime
 );
 
 pub type Seeded = DeterministicRng<TokioRuntime>;

@@ -136,6 +136,7 @@ impl Jobs {
             OffsetVerdict::Differs => {
                 self.cluster.quarantine_for_wrong_rows(format!("the scrub found {error}"));
             }
+            OffsetVerdict::Replaced => {}
             OffsetVerdict::Alone if !was_rebuilt => self.cluster.request_rebuild(),
             OffsetVerdict::Alone | OffsetVerdict::Undecided | OffsetVerdict::Shared(_) => {
                 let reason = "it misses the rows, and it is not known yet whether this node is at fault";
