@@ -10,6 +10,7 @@ mod malicious_peers;
 mod node_replacement;
 mod non_consensus_requests;
 mod openraft_suite;
+mod public_edges;
 mod snapshot_transfers;
 mod state_repair;
 mod support;

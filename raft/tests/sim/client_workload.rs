@@ -23,6 +23,8 @@ use storage::{Read, View};
 
 /// The number of labels, small so that clients write the same ones.
 const LABELS: u64 = 4;
+/// How every client's note on a label begins. Notes are private.
+pub const NOTE: &str = "note ";
 /// A client gives up after this time, well before outcomes are forgotten.
 const CLIENT_TIMEOUT: Duration = Duration::from_secs(40);
 
@@ -153,7 +155,7 @@ pub async fn submit(world: &World, mut node: u64, by: Actor, command: Command) -
         }
         let pause = {
             let mut inner = world.lock();
-            node = inner.rng.pick(world.shape.nodes).unwrap();
+            node = inner.rng.pick(world.shape.servers()).unwrap();
             inner.rng.between(5, 100)
         };
         Sim::sleep(Duration::from_millis(pause)).await;
@@ -219,7 +221,7 @@ impl World {
                 let sponsor = inner.rng.pick(&registrars).unwrap();
                 Action::Send(Actor::Registrar(sponsor), create(&domain))
             }
-            24..44 => Action::Send(operator, reserve(&label, format!("note {number}"))),
+            24..44 => Action::Send(operator, reserve(&label, format!("{NOTE}{number}"))),
             44..52 => Action::Send(operator, unreserve(label)),
             52..54 => Action::Send(operator, Command::Checkpoint),
             54..75 => Action::Read(Object::Label(label), true),

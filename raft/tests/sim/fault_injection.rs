@@ -13,6 +13,7 @@ use raft::ClockState;
 use registry::{
     Actor, Command, Outcome, Reply,
     crypto::seal::{Keys, NONCE_BYTES, SECRET_LEN, SealContext},
+    engine::feature_level::{LevelRaise, NEWEST},
     registrar::{RegistrarCreate, RegistrarProfile},
     repository::RepositoryCreate,
     tld::{Policy, TldCreate},
@@ -95,6 +96,13 @@ impl World {
                 }
                 other => return Err(format!("no registrar: {other:?}")),
             }
+        }
+        if self.shape.is_raised {
+            let raise = Command::LevelRaise(LevelRaise { to: NEWEST });
+            client_workload::ensure_done(
+                client_workload::submit(self, 1, operator(), raise).await,
+                "the raise",
+            )?;
         }
         Ok(())
     }

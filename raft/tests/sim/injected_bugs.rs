@@ -1,7 +1,10 @@
 //! Bugs that are added to the simulation, never to the product. Each removes one protection, and the checks must
 //! notice. Otherwise the simulation proves nothing.
 
+use super::forged_message_fixtures::PIPELINED_APPEND;
+use openraft::raft::AppendEntriesRequest;
 use parking_lot::Mutex;
+use raft::{LiveConfig, Payload};
 use registry::engine::tables::{OUTCOME, OUTCOME_UNTIL};
 use std::{
     io,
@@ -10,7 +13,7 @@ use std::{
         atomic::{AtomicBool, Ordering},
     },
 };
-use storage::{Disk, DiskFile, Read, SimDisk, Store};
+use storage::{Disk, DiskFile, Read, SimDisk, Store, codec};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Mutant {
@@ -24,6 +27,8 @@ pub enum Mutant {
     OutcomesForgotten,
     /// Linearizable reads use the local view.
     LocalReads,
+    /// The leader takes some entries for ones that change no public row.
+    RowsLeftOut,
 }
 
 /// A disk whose syncs return at once but only happen in [`LyingDisk::settle`].
@@ -109,6 +114,21 @@ impl DiskFile for LyingFile {
     fn sync(&self) -> io::Result<()> {
         if self.honest.load(Ordering::Relaxed) { self.file.sync() } else { Ok(()) }
     }
+}
+
+/// Removes the rows of every seventh entry from an append to an edge. Other requests stay as they are.
+pub fn leave_out_rows(request: Vec<u8>) -> Vec<u8> {
+    if u32::from(request[1]) != PIPELINED_APPEND {
+        return request;
+    }
+    let (kind, mut append, has_predecessor): (u32, AppendEntriesRequest<LiveConfig>, bool) =
+        codec::decode_record(&request).unwrap();
+    for entry in append.entries.iter_mut().filter(|entry| entry.log_id.index.is_multiple_of(7)) {
+        if let Payload::Public(command) = &mut entry.payload {
+            command.changes = Arc::default();
+        }
+    }
+    codec::encode_record(&(kind, append, has_predecessor))
 }
 
 /// Deletes all remembered outcomes.

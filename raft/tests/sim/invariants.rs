@@ -1,15 +1,17 @@
 //! What must always be true: committed entries never change and are durable on a majority; all nodes have the same
-//! state at the same index; state time never goes backwards; no node reports a conflict with a leader's log.
+//! state at the same index; state time never goes backwards; no node reports a conflict with a leader's log. Each
+//! state of an edge is the voters' public state at its index.
 
 use super::{deterministic_runtime::Sim, shared_run_state::World};
-use openraft::{EntryPayload, RaftTypeConfig};
+use openraft::RaftTypeConfig;
+use raft::Payload;
 use registry::{
     billing::Reconciliation,
     engine::{
         apply::{CommittedEntry, apply_batch},
         tables,
     },
-    integrity,
+    integrity, public,
 };
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -44,6 +46,8 @@ pub struct Invariants {
     /// Every committed entry, from the first node that applied it.
     committed: BTreeMap<u64, Arc<[u8]>>,
     states: BTreeMap<u64, Fingerprint>,
+    /// Those with only public rows.
+    edge_states: BTreeMap<u64, Fingerprint>,
     /// According to the last committed entry. During a change, those that it leads to.
     voters: BTreeSet<u64>,
     /// A scenario has rolled back or copied a voter. None of this holds then, and the scenario has its own checks.
@@ -61,7 +65,7 @@ impl Invariants {
                 self.committed.insert(index, bytes.clone());
                 let entry: LogEntry =
                     codec::decode_record(bytes).map_err(|e| format!("entry {index}: {e}"))?;
-                if let EntryPayload::Membership(membership) = entry.payload {
+                if let Payload::Membership(membership) = entry.payload {
                     self.voters.clone_from(membership.get_joint_config().last().unwrap());
                 }
                 Ok(true)
@@ -77,6 +81,37 @@ impl Invariants {
         let before = self.states.range(..index).next_back();
         if before.is_some_and(|(_, b)| b.state_time > found.state_time) {
             return Err(format!("state time runs backwards before index {index}"));
+        }
+        Ok(())
+    }
+
+    pub fn edge_state(&mut self, id: u64, header: &StateHeader) -> Result<(), String> {
+        let found = Fingerprint::of(header);
+        let known = *self.edge_states.entry(header.index).or_insert(found);
+        if known != found {
+            return Err(format!("at index {} edge {id} has {found:?}, another edge {known:?}", header.index));
+        }
+        Ok(())
+    }
+
+    /// Replays the log, and derives all public rows wherever an edge had a state.
+    pub fn check_edges(&self) -> Result<(), String> {
+        let Some((last, _)) = self.edge_states.last_key_value() else { return Ok(()) };
+        if !self.committed.contains_key(last) {
+            return Err(format!("an edge has entry {last}, which no voter has applied"));
+        }
+
+        let store = Store::memory(tables::ALL);
+        for (index, bytes) in self.committed.range(..=*last) {
+            apply_batch(&store, &[step(*index, bytes)?]).map_err(|error| format!("replay: {error}"))?;
+            let Some(found) = self.edge_states.get(index) else { continue };
+
+            let view = store.view();
+            let digest = view.derived_digest(|view, emit| public::derive_all(view, emit)).unwrap();
+            let expected = Fingerprint { digest, state_time: view.header().state_time, next_id: 1 };
+            if *found != expected {
+                return Err(format!("at index {index} an edge has {found:?}, a derivation {expected:?}"));
+            }
         }
         Ok(())
     }
@@ -134,8 +169,11 @@ impl Invariants {
 fn step(index: u64, bytes: &[u8]) -> Result<CommittedEntry, String> {
     let entry: LogEntry = codec::decode_record(bytes).map_err(|e| format!("entry {index}: {e}"))?;
     let entry = match entry.payload {
-        EntryPayload::Normal(entry) => Some(entry),
-        EntryPayload::Blank | EntryPayload::Membership(_) => None,
+        Payload::Normal(entry) => Some(entry),
+        Payload::Blank | Payload::Membership(_) => None,
+        Payload::Public(_) => {
+            return Err(format!("entry {index} is an edge's, and a node with all rows has it"));
+        }
     };
     // consensus stores its log id here, but any bytes will do
     Ok(CommittedEntry { index, meta: index.to_be_bytes().to_vec().into(), entry })
@@ -161,6 +199,13 @@ impl World {
         inner.note(format_args!("{id} applied {first}..={} {:032x}", header.index, header.digest));
         if inner.invariants.has_fork {
             return;
+        }
+        if public::is_public_state(&store.view()).unwrap() {
+            let checked = inner.invariants.edge_state(id, &header);
+            return inner.check(checked);
+        }
+        if self.shape.is_edge(id) && public::is_enabled(&store.view()).unwrap() {
+            return inner.violation(format!("edge {id} has all rows after the raise of the feature level"));
         }
         let entries = match entries {
             Ok(entries) if entries.len() == count => entries,

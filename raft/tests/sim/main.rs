@@ -1,4 +1,4 @@
-//! Simulates the cluster in one thread and in virtual time, from a seed. It has three or five voters and a standby.
+//! Simulates the cluster in one thread and in virtual time, from a seed. It has three or five voters and a standby, or edges.
 //! Disks lose what was not synced, the network loses, repeats and delays messages, connections are reset and refused,
 //! processes are killed, machines lose power, and clients keep sending commands. The same seed gives exactly the same
 //! run.
@@ -18,6 +18,7 @@ mod deterministic_watch_channel;
 #[path = "../support/disk_copy.rs"]
 mod disk_copy;
 mod distance_scenarios;
+mod edge_scenarios;
 mod event_trace;
 mod failover_scenarios;
 mod fault_injection;
@@ -173,7 +174,8 @@ fn run_in_shape(
         let world = World::new(seed, shape, mutant);
         let played = scenario(&world).await.and_then(|()| world.stop_at_violation());
         let panicked = PANICKED.take().map_or(Ok(()), |p| Err(format!("a task panicked: {p}")));
-        let result = panicked.and(played);
+        let edges = world.lock().invariants.check_edges();
+        let result = panicked.and(edges).and(played);
         let report = Report::of(&world.lock());
         let last = world.lock().trace.last();
         world.dismantle();
@@ -204,7 +206,7 @@ async fn with_clients(
 ) -> Result<(), String> {
     world.bootstrap().await?;
     let stop = Arc::new(AtomicBool::new(false));
-    let nodes = world.shape.nodes;
+    let nodes = world.shape.servers();
     let clients: Vec<_> = (0..clients * nodes.len() as u64)
         .map(|n| (n, nodes[usize::try_from(n).unwrap() % nodes.len()]))
         .map(|(n, node)| Seeded::spawn(client_workload::run(world.clone(), node, n, stop.clone())))
@@ -232,11 +234,16 @@ fn compare(world: &Arc<World>) -> Result<(), String> {
         let Some(running) = &machine.running else { return Err(format!("node {id} is down")) };
         let view = running.store.view();
         let header = view.header();
-        if (header.index, header.digest) != (expected.index, expected.digest) {
+        let is_public = registry::public::is_public_state(&view).unwrap();
+        if header.index != expected.index || (!is_public && header.digest != expected.digest) {
             return Err(format!("node {id} ends at {header:?}, the log at {expected:?}"));
         }
         storage::verify_digest(&view).map_err(|error| format!("node {id}: {error}"))?;
-        linearizability::check_history(history, &view).map_err(|what| format!("node {id}: {what}"))?;
+        if is_public {
+            invariants.edge_state(*id, header)?;
+        } else {
+            linearizability::check_history(history, &view).map_err(|what| format!("node {id}: {what}"))?;
+        }
     }
     Ok(())
 }

@@ -23,6 +23,7 @@ use test_support::is_full_size;
 const THREE_VOTERS: Shape = Shape { nodes: &VOTERS, flushes_rarely: true, ..Shape::DEFAULT };
 const VOTER_AND_EDGE: Shape =
     Shape { voters: &[1], nodes: &[1, 2], learner: RaftRole::Edge, flushes_rarely: true, ..Shape::DEFAULT };
+const VOTER_AND_PUBLIC_EDGE: Shape = Shape { is_raised: true, ..VOTER_AND_EDGE };
 const EDGE: u64 = 2;
 /// After this many writes, a simulated node purges the entries around the fork.
 const PURGING: u64 = 70;
@@ -134,7 +135,10 @@ fn data(world: &World, id: u64) -> (u64, u64, u128) {
 async fn wait_until_current(world: &World, id: u64) {
     let is_current = || {
         let (last_log, applied, digest) = data(world, id);
-        last_log == applied && (last_log, applied, digest) == data(world, 1)
+        let (voter_last_log, voter_applied, voter_digest) = data(world, 1);
+        // The invariants check the digest of public rows.
+        let has_same_rows = world.shape.is_raised || digest == voter_digest;
+        last_log == applied && (last_log, applied) == (voter_last_log, voter_applied) && has_same_rows
     };
     wait_until(world, "the witness is current", is_current).await;
 }
@@ -188,7 +192,9 @@ fn the_third_voter_keeps_its_log_when_two_are_rolled_back() {
 #[test]
 fn an_edge_keeps_its_log_when_the_only_voter_is_rolled_back() {
     for (original, new) in all_forks() {
-        simulate(VOTER_AND_EDGE, async |world: &Arc<World>| roll_back(world, original, new).await);
+        for shape in [VOTER_AND_EDGE, VOTER_AND_PUBLIC_EDGE] {
+            simulate(shape, async |world: &Arc<World>| roll_back(world, original, new).await);
+        }
     }
 }
 

@@ -49,6 +49,9 @@ pub struct Shape {
     pub profile: TimingProfile,
     /// The state is flushed every few seconds, instead of several times a second. That makes long runs cheap.
     pub flushes_rarely: bool,
+    /// The bootstrap ends with a raise to the newest feature level, so edges get only public rows.
+    pub is_raised: bool,
+    pub ring_bytes: usize,
 }
 
 impl Shape {
@@ -59,9 +62,20 @@ impl Shape {
         learner: RaftRole::Standby,
         profile: TimingProfile::REGION,
         flushes_rarely: false,
+        is_raised: false,
+        ring_bytes: 1 << 20,
     };
     pub const FIVE_VOTERS: Shape =
         Shape { voters: &[1, 2, 3, 4, 5], nodes: &[1, 2, 3, 4, 5, 6], ..Shape::DEFAULT };
+
+    /// The nodes that take commands.
+    pub fn servers(self) -> &'static [u64] {
+        if self.learner == RaftRole::Edge { self.voters } else { self.nodes }
+    }
+
+    pub fn is_edge(self, id: u64) -> bool {
+        self.nodes.contains(&id) && !self.servers().contains(&id)
+    }
 
     pub fn machines(self) -> impl Iterator<Item = u64> {
         self.nodes.iter().chain(self.spares).copied()

@@ -71,6 +71,8 @@ pub struct Running {
     /// The write of the log that waits for a fixed sync.
     syncing: Option<SuspendedWrite>,
     pub release: NodeRelease,
+    /// A scenario stops consensus, so its end is no failure.
+    pub is_stopping: bool,
 }
 
 impl Machine {
@@ -146,7 +148,17 @@ impl Machine {
             }
         });
         let release = self.release.clone();
-        Ok(Running { group, log, store, node: None, lying, log_work, syncing: None, release })
+        Ok(Running {
+            group,
+            log,
+            store,
+            node: None,
+            lying,
+            log_work,
+            syncing: None,
+            release,
+            is_stopping: false,
+        })
     }
 }
 
@@ -405,7 +417,10 @@ async fn run(world: Arc<World>, id: u64, log: Arc<Log>, store: Arc<Store>) {
         }
     };
     let reason = Sim::select2(Sim::select2(watched.failed(), watched.quarantined()), purging).await;
-    world.lock().violation(format!("consensus failed on node {id}: {reason:?}"));
+    let mut inner = world.lock();
+    if !inner.machines[&id].running.as_ref().is_some_and(|running| running.is_stopping) {
+        inner.violation(format!("consensus failed on node {id}: {reason:?}"));
+    }
 }
 
 /// The time that a sick machine takes for a batch. It ends early when the machine is repaired.
@@ -465,6 +480,7 @@ async fn start(world: &Arc<World>, id: u64, log: &Arc<Log>, store: &Arc<Store>) 
         tolerance: ClockTolerance::Strict,
         write_limits: WriteLimits::default(),
         has_backups: false,
+        ring_bytes: world.shape.ring_bytes,
     };
     let life = world.lock().machines[&id].boots;
     let net = SimNet { from: id, life, world: world.clone() };

@@ -3,7 +3,10 @@
 //! `simulated_connections` closes and refuses connections, and `simulated_links` adds distance and rates.
 
 use super::{
+    client_workload::NOTE,
     deterministic_runtime::{Seeded, Sim},
+    disk_copy::contains,
+    injected_bugs::{Mutant, leave_out_rows},
     shared_run_state::{Inner, World},
     simulated_links::{Links, Transit},
 };
@@ -240,9 +243,16 @@ impl Network for SimNet {
         to: u64,
         node: &NodeInfo,
         lane: TrafficClass,
-        request: Vec<u8>,
+        mut request: Vec<u8>,
         limit: Duration,
     ) -> Result<Vec<u8>, PeerCallError> {
+        let shape = self.world.shape;
+        if shape.is_raised && shape.is_edge(to) && contains(&request, NOTE) {
+            self.world.lock().violation(format!("node {} sends edge {to} a note", self.from));
+        }
+        if self.world.mutant == Mutant::RowsLeftOut {
+            request = leave_out_rows(request);
+        }
         if request.get(1) == Some(&VOTE) {
             self.world.lock().connections.candidacies.insert(request.clone());
         }

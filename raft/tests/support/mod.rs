@@ -83,6 +83,8 @@ struct Shared {
     lies: BTreeMap<u64, ForgedResponse>,
     /// Nodes that only one other node can reach.
     reachable_only_by: BTreeMap<u64, u64>,
+    /// The requests to the nodes that are being recorded.
+    recorded: BTreeMap<u64, Vec<Vec<u8>>>,
 }
 
 impl Network for MemNet {
@@ -102,6 +104,9 @@ impl Network for MemNet {
     ) -> Result<Vec<u8>, PeerCallError> {
         let (node, forgery) = {
             let mut shared = self.shared.lock();
+            if let Some(requests) = shared.recorded.get_mut(&to) {
+                requests.push(request.clone());
+            }
             // the second byte, after the version, is the kind of request
             if shared.dies_offered.contains(&to) && request[1] == TRANSFER_LEADER {
                 shared.cut.insert(to);
@@ -263,6 +268,7 @@ impl Harness {
             tolerance: ClockTolerance::Strict,
             write_limits: self.bounds,
             has_backups: false,
+            ring_bytes: 1 << 20,
         };
         let net = MemNet { from: machine.id, shared: self.shared.clone() };
         let node = Cluster::start(config, store, log, net).await?;
@@ -464,6 +470,11 @@ impl Harness {
 
     pub fn lose_entries_of(&self, id: u64) {
         self.shared.lock().loses_entries.insert(id);
+    }
+
+    /// The requests that were sent to a node since the first call for it.
+    pub fn record_requests_to(&self, id: u64) -> Vec<Vec<u8>> {
+        self.shared.lock().recorded.entry(id).or_default().clone()
     }
 
     pub fn take_attempts(&self) -> Vec<u8> {
