@@ -3,7 +3,7 @@
 use crate::{DateTime, Open};
 use registry::{
     types::dnssec::Ds,
-    zone::{KeyRole, NextStep, NextStepKind, SigningStage, SigningStatus, ZoneKey},
+    zone::{KeyRole, NextStep, NextStepKind, ProblemKind, SigningStage, SigningStatus, ZoneKey},
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -20,6 +20,9 @@ pub struct SigningView {
     /// The earliest expiration of the signatures that were checked.
     pub signatures_expire: Option<DateTime>,
     pub problems: Vec<DnsProblem>,
+    /// Whether the parent can't be checked until `cluster.toml` has a resolver.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub needs_resolver: bool,
     /// What the operator must do: `nothing`, `wait`, `set_ds` or `retire_after`.
     pub next_step: Open<NextStepKind>,
     /// With `set_ds`: the DS records that the parent must have, and no others.
@@ -58,7 +61,7 @@ pub struct DnsProblem {
 }
 
 /// `None` for a zone that nobody signs.
-pub(super) fn signing_view(status: &SigningStatus) -> Option<SigningView> {
+pub(super) fn signing_view(status: &SigningStatus, has_resolver: bool) -> Option<SigningView> {
     let texts = |records: &Vec<Ds>| records.iter().map(Ds::to_string).collect::<Vec<_>>();
     let key = |key: &ZoneKey| ZoneKeyView {
         tag: key.ds.key_tag,
@@ -82,9 +85,38 @@ pub(super) fn signing_view(status: &SigningStatus) -> Option<SigningView> {
         parent_ds: status.parent_ds.as_ref().map(texts),
         signatures_expire: status.expires.map(DateTime),
         problems: problems.collect(),
+        needs_resolver: !has_resolver
+            && status.problems.iter().any(|it| it.kind == ProblemKind::ParentUnknown),
         next_step: status.next.kind().into(),
         wait_until: status.wait_until.filter(|_| status.next == NextStep::Wait).map(DateTime),
         wanted_ds: if let NextStep::SetDs(records) = &status.next { texts(records) } else { Vec::new() },
         retire_after: if let NextStep::RetireAfter(at) = status.next { Some(DateTime(at)) } else { None },
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use registry::{DomainName, Timestamp};
+
+    #[test]
+    fn an_unknown_parent_needs_a_resolver_only_if_there_is_none() {
+        let status = |problem: ProblemKind| SigningStatus {
+            zone: DomainName::parse("example").unwrap(),
+            checked: Timestamp(0),
+            stage: SigningStage::Unsigned,
+            next: NextStep::Wait,
+            wait_until: None,
+            keys: Vec::new(),
+            parent_ds: None,
+            parent_servers: Default::default(),
+            expires: None,
+            problems: vec![problem.about("")],
+        };
+        let needs_resolver =
+            |problem, has_resolver| signing_view(&status(problem), has_resolver).unwrap().needs_resolver;
+        assert!(needs_resolver(ProblemKind::ParentUnknown, false));
+        assert!(!needs_resolver(ProblemKind::ParentUnknown, true));
+        assert!(!needs_resolver(ProblemKind::DsMissing, false));
+    }
 }

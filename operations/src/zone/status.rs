@@ -36,10 +36,11 @@ impl Query for ListZones {
             }
         }
 
+        let has_resolver = control.has_resolver();
         scan(context.view().await?, move |view| {
             let zones = zone::all(view)?.into_iter();
             Ok(zones
-                .map(|(name, zone)| to_view(view, &name, zone, &secondaries, &signed))
+                .map(|(name, zone)| to_view(view, &name, zone, &secondaries, &signed, has_resolver))
                 .collect::<Result<_, _>>()?)
         })
         .await
@@ -141,6 +142,7 @@ fn to_view(
     zone: Option<PublishedZone>,
     secondaries: &[SecondaryView],
     signed: &[SigningStatus],
+    has_resolver: bool,
 ) -> Result<ZoneView, StorageError> {
     let text = name.to_string();
     let secondaries = secondaries.iter().filter(|secondary| secondary.zone == text).cloned().collect();
@@ -177,6 +179,9 @@ fn to_view(
         concern: concerns.reduce(|first, second| format!("{first}; {second}")),
         withheld,
         secondaries,
-        dnssec: signed.iter().find(|status| status.zone == *name).and_then(signing_view),
+        dnssec: signed
+            .iter()
+            .find(|status| status.zone == *name)
+            .and_then(|status| signing_view(status, has_resolver)),
     })
 }

@@ -20,6 +20,8 @@ use tokio::time::sleep;
 /// The old signer goes on counting during the move. A serial such as 2027030701 rises by this much in a year.
 const SERIAL_MARGIN: u32 = 1_000_000;
 const POLL_EVERY: Duration = Duration::from_secs(1);
+const NO_RESOLVER: &str =
+    "Set `resolver` in [dns_checks] of cluster.toml, restart the node, and run this again.";
 
 impl Move<'_> {
     fn deadline(&self) -> Instant {
@@ -86,14 +88,11 @@ impl Move<'_> {
         let deadline = self.deadline();
         let mut progress = Progress::default();
         let problems = loop {
+            let mut zones = self.client.call(&CheckZones {}).await?;
+            zones.retain(|zone| self.import.zones.contains(&zone.zone));
+
             let mut problems = Vec::new();
-            for zone in self
-                .client
-                .call(&CheckZones {})
-                .await?
-                .iter()
-                .filter(|zone| self.import.zones.contains(&zone.zone))
-            {
+            for zone in &zones {
                 let name = parse_zone(&zone.zone)?;
                 let old_serial = old
                     .apexes
@@ -104,6 +103,12 @@ impl Move<'_> {
                 problems.extend(found.iter().flat_map(|problem| problem.lines()).map(|line| {
                     if line.starts_with(' ') { line.to_owned() } else { format!("{name}: {line}") }
                 }));
+            }
+
+            // Waiting can't help.
+            if zones.iter().any(|zone| zone.dnssec.as_ref().is_some_and(|signing| signing.needs_resolver)) {
+                problems.push(NO_RESOLVER.to_owned());
+                break problems;
             }
             match problems.first() {
                 Some(first) if Instant::now() < deadline => progress.show(&format!("waiting: {first}")),
