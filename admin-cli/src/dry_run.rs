@@ -7,7 +7,7 @@ use crate::{
     Cli,
     output::{
         columns::KeyValues,
-        result::{CliError, CommandOutput},
+        result::{CliError, CommandOutput, UNCHANGED},
     },
 };
 use admin::CallError;
@@ -171,6 +171,10 @@ pub fn finish(result: Result<CommandOutput, CliError>) -> Result<CommandOutput, 
 
 /// The exit status is that of the real run.
 pub fn render(report: &DryRunReport) -> Result<CommandOutput, CliError> {
+    if report.unchanged {
+        return CommandOutput::new(report, format!("This is a dry run. {UNCHANGED}"));
+    }
+
     let mut changes = Vec::new();
     for object in &report.objects {
         changes.extend(object.changes.iter().map(|change| format!("{}: {change}", object.object)));

@@ -39,6 +39,9 @@ pub struct ApiError {
     /// In a request with a list of entries: the one that is wrong, counted from 1.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub entry: Option<usize>,
+    /// Nothing was stored, because an equal request waits for approval already.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub unchanged: bool,
     /// The refusal itself, for callers in the same process. It is not sent.
     #[serde(skip)]
     pub refusal: Option<Box<Refusal>>,
@@ -59,6 +62,7 @@ impl ApiError {
             message: message.into(),
             svtrid: None,
             entry: None,
+            unchanged: false,
             refusal: None,
         }
     }

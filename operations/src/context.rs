@@ -13,6 +13,7 @@ use registry::{
     Unavailable,
     auth::{self, Permission, RequestCredential, User},
     contact::IdentityCheck,
+    engine::unchanged::{self, WaitingRequests},
 };
 use std::sync::Arc;
 use storage::View;
@@ -176,6 +177,14 @@ impl Context {
         Ok(self.services.backend.view(Freshness::Linearizable).await?)
     }
 
+    /// The leader's state, also in the panel. An API caller is checked again on it.
+    pub(crate) async fn leader_view(&self) -> Result<View, ApiError> {
+        match &self.source {
+            ViewSource::Session { .. } => self.latest_view().await,
+            ViewSource::Caller { .. } => self.view().await,
+        }
+    }
+
     /// Checks that the user has one of an operation's permissions, now and on every later view.
     pub(crate) async fn authorize(mut self, required: &'static [Permission]) -> Result<Context, ApiError> {
         ensure_any(&self.services.backend.view(Freshness::Local).await?, self.user.as_deref(), required)?;
@@ -229,6 +238,10 @@ impl Context {
         if IdentityCheck::is_needed(&self.services.backend.view(Freshness::Local).await?, &command)? {
             IdentityCheck::attach(&self.view().await?, &self.services.keys, &mut command)?;
         }
+        if let Some(reply) = self.unchanged_reply(actor, &command).await? {
+            return Ok(SubmittedCommand::repeated(command, self.services.svtrids.next(), reply));
+        }
+
         let view = self.services.backend.view(Freshness::Local).await?;
         let mut warnings = crate::tld::inner::warnings(&view, &command)?;
         warnings.extend(
@@ -245,16 +258,44 @@ impl Context {
             Err(error)
                 if error.refusal.as_deref().is_some_and(|refusal| can_await_approval(&command, refusal)) =>
             {
+                if let Some(reply) = self.waiting_reply(actor, &command).await? {
+                    return Ok(SubmittedCommand::repeated(command, self.services.svtrids.next(), reply));
+                }
                 self.execute(actor, approval_request(command.clone()).if_unchanged(version)).await?
             }
             result => result?,
         };
 
-        let mut submitted = SubmittedCommand { command, svtrid, reply, charges: Vec::new(), warnings };
+        let mut submitted =
+            SubmittedCommand { command, svtrid, reply, charges: Vec::new(), warnings, unchanged: false };
         if let Some(notices) = notices {
             Box::pin(notices.add_to(self, &mut submitted)).await;
         }
         Ok(submitted)
+    }
+
+    /// The reply to a command that would change nothing on the leader's state.
+    pub(crate) async fn unchanged_reply(
+        &self,
+        actor: &Actor,
+        command: &Command,
+    ) -> Result<Option<Reply>, ApiError> {
+        if !unchanged::is_compared(actor, command) {
+            return Ok(None);
+        }
+        let view = self.leader_view().await?;
+        Ok(self.services.repeat_check(&view, actor).unchanged(command)?)
+    }
+
+    /// The reply to an equal request that still waits for approval.
+    async fn waiting_reply(&self, actor: &Actor, command: &Command) -> Result<Option<Reply>, ApiError> {
+        // A dry run shows what the approval would do.
+        if self.is_dry_run() {
+            return Ok(None);
+        }
+        let view = self.leader_view().await?;
+        let waiting = WaitingRequests::load(self.services.repeat_check(&view, actor))?;
+        Ok(waiting.find(command)?)
     }
 
     /// Executes a command, or refuses it if it needs approval.

@@ -259,11 +259,19 @@ pub struct Announced {
     /// What it leaves out, such as the TLDs inside the one that it names.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
+    /// Nothing was written, because it was so already.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub unchanged: bool,
 }
 
 impl MutationReply for Announced {
     async fn build(submitted: SubmittedCommand, _: &Context) -> Result<Announced, ApiError> {
         let Reply::Announced { id } = submitted.reply else { return Err(submitted.unexpected()) };
-        Ok(Announced { svtrid: submitted.svtrid.to_string(), id, warnings: submitted.warnings })
+        Ok(Announced {
+            svtrid: submitted.svtrid.to_string(),
+            id,
+            warnings: submitted.warnings,
+            unchanged: submitted.unchanged,
+        })
     }
 }

@@ -115,7 +115,7 @@ pub(crate) fn with_valid_reason(actor: &Actor, reason: &str) -> Result<Actor, Ap
     Ok(actor.with_reason(reason))
 }
 
-/// A command that was executed, or stored for approval.
+/// A command that was executed, stored for approval, or found to be a repeat.
 #[derive(Clone, Debug)]
 pub struct SubmittedCommand {
     pub command: Command,
@@ -124,9 +124,31 @@ pub struct SubmittedCommand {
     /// What it has charged or refunded, or will once it is approved.
     pub charges: Vec<String>,
     pub warnings: Vec<String>,
+    /// Nothing was written, so the journal doesn't have `svtrid`.
+    pub unchanged: bool,
 }
 
 impl SubmittedCommand {
+    /// A command that asks for what is so already, or for what waits for approval already.
+    pub(crate) fn repeated(command: Command, svtrid: SvTrid, reply: Reply) -> SubmittedCommand {
+        let secret = match &command {
+            Command::RegistrarCreate(_) | Command::RegistrarOnboard(_) => Some("password"),
+            Command::UserAdd(add) if add.password.is_some() => Some("password"),
+            Command::ProviderSet(set) if set.secret.is_some() => Some("secret"),
+            _ => None,
+        };
+        let warning = secret
+            .map(|secret| format!("The earlier {secret} is kept. A new one is neither compared nor stored."));
+        SubmittedCommand {
+            command,
+            svtrid,
+            reply,
+            charges: Vec::new(),
+            warnings: Vec::from_iter(warning),
+            unchanged: true,
+        }
+    }
+
     /// The number of the approval that the command waits for.
     pub fn approval(&self) -> Option<u64> {
         if let Reply::ApprovalRequested { number, .. } = self.reply { Some(number) } else { None }
@@ -135,13 +157,15 @@ impl SubmittedCommand {
     /// Turns a command that waits for approval into an error of the kind [`ApiErrorKind::Waiting`].
     pub(crate) fn executed(self) -> Result<SubmittedCommand, ApiError> {
         let Reply::ApprovalRequested { number, until } = self.reply else { return Ok(self) };
+        let what = if self.unchanged { "an equal request" } else { "it" };
         let message = format!(
-            "this needs a second user: it waits as approval {number}, until {until}. To approve it, they run \
+            "this needs a second user: {what} waits as approval {number}, until {until}. To approve it, they run \
              `namingo-admin approval approve {number}`"
         );
         let mut warnings = self.warnings;
         warnings.extend(self.charges.iter().map(|charge| format!("After the approval: {charge}")));
-        Err(ApiError::new(ApiErrorKind::Waiting, "waits_for_approval", message).with_warnings(&warnings))
+        let waits = ApiError::new(ApiErrorKind::Waiting, "waits_for_approval", message);
+        Err(ApiError { unchanged: self.unchanged, ..waits }.with_warnings(&warnings))
     }
 
     pub(crate) fn receipt(&self) -> Receipt {
@@ -149,6 +173,7 @@ impl SubmittedCommand {
             svtrid: self.svtrid.to_string(),
             charges: self.charges.clone(),
             warnings: self.warnings.clone(),
+            unchanged: self.unchanged,
         }
     }
 
@@ -182,6 +207,9 @@ pub struct Receipt {
     /// What it overrides or leaves out, such as the TLDs inside the one that it names.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
+    /// Nothing was written, because it was so already. The journal then has no row for `svtrid`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub unchanged: bool,
 }
 
 impl MutationReply for Receipt {

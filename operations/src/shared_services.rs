@@ -7,7 +7,8 @@ use crate::{
 use net::FairScheduler;
 use registry::{
     Actor, Backend, Command, Freshness, Outcome, RegistrarId, SvTrid, SvTridGenerator, Timestamp,
-    Unavailable, WriteClient, auth::RequestCredential, crypto::seal::Keys, reports::Counter,
+    Unavailable, WriteClient, auth::RequestCredential, crypto::seal::Keys, engine::unchanged::RepeatCheck,
+    reports::Counter,
 };
 use std::{future::Future, pin::Pin, sync::Arc, thread::available_parallelism};
 use storage::View;
@@ -180,5 +181,10 @@ impl Services {
             doctor_report: parking_lot::Mutex::default(),
             searches,
         }
+    }
+
+    /// Compares the commands of `by` with `view`, which must be linearizable.
+    pub fn repeat_check<'c>(&'c self, view: &'c View, by: &'c Actor) -> RepeatCheck<'c> {
+        RepeatCheck { view, keys: self.keys.for_repository(&self.repository), by, at: self.backend.now() }
     }
 }

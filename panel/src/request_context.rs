@@ -187,13 +187,13 @@ impl RequestContext {
 
     /// The newest state; without a leader, this node's own state.
     pub async fn latest_view(&self) -> View {
-        match self.panel.services.backend.view(Freshness::Linearizable).await {
-            Ok(view) => view,
-            Err(error) => {
-                tracing::debug!(%error, "falling back to this node's local state");
-                self.view.clone()
-            }
-        }
+        self.leader_view().await.unwrap_or_else(|| self.view.clone())
+    }
+
+    /// The newest state. `None` without a leader.
+    pub async fn leader_view(&self) -> Option<View> {
+        let view = self.panel.services.backend.view(Freshness::Linearizable).await;
+        view.inspect_err(|error| tracing::debug!(%error, "falling back to this node's local state")).ok()
     }
 
     /// Does work that reads many rows on a thread where it may block. It counts towards a registrar's fair share.

@@ -90,7 +90,7 @@ async fn list(client: &Client, args: ListArgs<ListHosts>) -> Result<CommandOutpu
 fn render_change(name: &str, what: &str, changed: &HostChanged) -> Result<CommandOutput, CliError> {
     let head = format!("{} is {what} (svTRID {})\n", both_forms(name), changed.svtrid);
     let text = head + &changed.host.as_ref().map(render).unwrap_or_default();
-    Ok(CommandOutput::new(changed, text)?.with_warnings(&changed.warnings))
+    Ok(CommandOutput::new(changed, text)?.or_unchanged(changed.unchanged).with_warnings(&changed.warnings))
 }
 
 fn render(host: &HostView) -> String {

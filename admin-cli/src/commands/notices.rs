@@ -130,7 +130,7 @@ async fn list_notices(client: &Client, options: &ListOptions) -> Result<CommandO
 
 fn announced(reply: &Announced, noun: &str, what: &str) -> Result<CommandOutput, CliError> {
     let text = format!("{noun} {} is {what} (svTRID {})", reply.id, reply.svtrid);
-    Ok(CommandOutput::new(reply, text)?.with_warnings(&reply.warnings))
+    Ok(CommandOutput::new(reply, text)?.or_unchanged(reply.unchanged).with_warnings(&reply.warnings))
 }
 
 fn join_or(items: &[String], separator: &str, if_empty: &str) -> String {

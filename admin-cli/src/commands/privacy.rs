@@ -106,7 +106,7 @@ impl PrivacyCommand {
                     .with("unused contacts", &days(settings.unused_contact_days))
                     .with("unused hosts", &days(settings.unused_host_days))
                     .with("former versions of contacts", &days(settings.former_contact_days));
-                CommandOutput::new(&settings, text.text())
+                Ok(CommandOutput::new(&settings, text.text())?.or_unchanged(settings.unchanged))
             }
             PrivacyCommand::Registrant(request) => {
                 let all = client.call(&request).await?;

@@ -98,7 +98,8 @@ impl VerificationCommand {
                     true => client.call(&ShowSettings {}).await?,
                     false => client.call(&request).await?,
                 };
-                CommandOutput::new(&settings, render_settings(&settings))
+                Ok(CommandOutput::new(&settings, render_settings(&settings))?
+                    .or_unchanged(settings.unchanged))
             }
         }
     }

@@ -48,8 +48,17 @@ impl Submission {
         }
     }
 
+    /// Whether it repeats a command that is done or waits. Its own secrets were then not stored.
+    pub fn is_unchanged(&self) -> bool {
+        match self {
+            Submission::Done(receipt) => receipt.unchanged,
+            Submission::AwaitingApproval { waits } => waits.unchanged,
+        }
+    }
+
     /// `what` is printed if the command is done.
     pub fn render(&self, what: &str, secrets: GeneratedSecrets<'_>) -> Result<CommandOutput, CliError> {
+        let secrets = if self.is_unchanged() { GeneratedSecrets::default() } else { secrets };
         let mut text = match self {
             Submission::Done(receipt) => CommandOutput::receipt(receipt, what)?.text,
             Submission::AwaitingApproval { waits } => command_hint::complete(&format!("{waits}\n")),

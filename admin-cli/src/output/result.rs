@@ -9,6 +9,8 @@ use std::io;
 
 /// The exit status of a command that waits for four-eyes approval.
 const EXIT_AWAITING_APPROVAL: u8 = 4;
+/// The text of a command that asks for what is so already.
+pub const UNCHANGED: &str = "Already up to date. Nothing was changed.";
 
 /// A command's output as JSON and as text, each with its final newline.
 #[derive(Debug)]
@@ -39,8 +41,15 @@ impl CommandOutput {
     /// The output of a write: what was done, and its svTRID.
     pub fn receipt(receipt: &Receipt, what: &str) -> Result<CommandOutput, CliError> {
         Ok(CommandOutput::new(receipt, format!("{what} (svTRID {})", receipt.svtrid))?
+            .or_unchanged(receipt.unchanged)
             .with_lines(&receipt.charges)
             .with_warnings(&receipt.warnings))
+    }
+
+    /// Replaces the text of a write, if the node has found nothing to change.
+    #[must_use]
+    pub fn or_unchanged(self, is_unchanged: bool) -> CommandOutput {
+        if is_unchanged { CommandOutput { text: format!("{UNCHANGED}\n"), ..self } } else { self }
     }
 
     #[must_use]

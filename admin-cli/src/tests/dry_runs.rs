@@ -4,6 +4,7 @@ use super::support::Node;
 use crate::{
     Cli, command_line,
     dry_run::{self, EXCEPTIONS, Support},
+    output::result::{CliError, CommandOutput},
 };
 use clap::{Command, CommandFactory};
 use std::{collections::BTreeMap, fs};
@@ -21,7 +22,7 @@ const FIRST_LINES: [&str; 5] = [
 ];
 
 /// The commands without subcommands, each with its examples.
-type Leaves = BTreeMap<String, (Support, String)>;
+pub(super) type Leaves = BTreeMap<String, (Support, String)>;
 
 fn collect(command: &Command, above: &[String], leaves: &mut Leaves) {
     for subcommand in command.get_subcommands() {
@@ -83,16 +84,26 @@ fn released_session() -> String {
     fs::read_to_string(releases.next().unwrap().unwrap().path().join("session.txt")).unwrap()
 }
 
-/// The exit status of a command line, which runs in this process.
-async fn status(program: &mut Command, node: &Node, line: &str, is_dry_run: bool) -> u8 {
+/// Runs a command line in this process.
+pub(super) async fn run(
+    program: &mut Command,
+    node: &Node,
+    line: &str,
+    is_dry_run: bool,
+) -> Result<CommandOutput, CliError> {
     let mut words = vec!["namingo-admin".to_owned(), format!("--data-dir={}", node.data_dir().display())];
     words.extend(shlex::split(line).unwrap_or_default());
-    let Ok(matches) = program.try_get_matches_from_mut(words) else { return 2 };
+    let matches =
+        program.try_get_matches_from_mut(words).map_err(|error| CliError::Usage(error.kind().to_string()))?;
 
     // `parse` would derive all commands again for each line.
     let mut cli = <Cli as clap::FromArgMatches>::from_arg_matches(&matches).unwrap();
     cli.target.is_dry_run = is_dry_run;
-    match dry_run::finish(Box::pin(crate::run(cli)).await) {
+    dry_run::finish(Box::pin(crate::run(cli)).await)
+}
+
+async fn status(program: &mut Command, node: &Node, line: &str, is_dry_run: bool) -> u8 {
+    match run(program, node, line, is_dry_run).await {
         Ok(output) => output.status,
         Err(error) => error.exit_status(),
     }
@@ -105,20 +116,28 @@ fn is_self_contained(line: &str) -> bool {
     !others.iter().any(|part| format!("{line} ").contains(part))
 }
 
-#[tokio::test]
-async fn a_dry_run_changes_nothing_and_has_the_verdict_of_the_real_run() {
-    let mut program = command_line();
+/// A node with what the command lines expect to find.
+pub(super) async fn prepared_node(program: &mut Command) -> Node {
     let node = Node::start().await;
     node.create_registrars(&["alpha", "beta", "gamma"]).await;
     for line in ["tld create example --open --minimum-data", "tld create test --open"] {
-        assert_eq!(status(&mut program, &node, line, false).await, 0, "{line}");
+        assert_eq!(status(program, &node, line, false).await, 0, "{line}");
     }
     node.create_contact("demo-holder");
+    node
+}
 
+/// The commands that write to the registry.
+pub(super) fn writing_leaves() -> Leaves {
     let mut leaves = leaves();
     leaves.retain(|name, (support, _)| {
         !matches!(support, Support::Refused(_)) && !TESTED_ELSEWHERE.contains(&name.as_str())
     });
+    leaves
+}
+
+/// The lines of the last release's session and of all examples that can run here, each with the name of its command.
+pub(super) fn sample_lines(leaves: &Leaves) -> Vec<(&str, String)> {
     // The session needs a shell to fill its own TLDs.
     let session = released_session().replace(".thin", ".example").replace(".shop", ".example");
     let mut lines = Vec::from(FIRST_LINES.map(str::to_owned));
@@ -130,17 +149,30 @@ async fn a_dry_run_changes_nothing_and_has_the_verdict_of_the_real_run() {
         lines.extend(commands.map(str::to_owned));
     }
 
-    let index = || node.backend.store().view().header().index;
-    let mut untried = leaves.clone();
-    let mut failures = Vec::new();
-    let mut writes = 0;
+    let mut samples = Vec::new();
     for line in lines.iter().filter(|line| is_self_contained(line)) {
         // This node runs no jobs, so there is nothing to wait for.
         let line = line.trim_end_matches(" --wait").replace(" --dry-run", "");
         let is_its_command = |name: &str| format!("{line} ").starts_with(&format!("{name} "));
-        let Some((name, (support, _))) = leaves.iter().find(|(name, _)| is_its_command(name)) else {
-            continue;
-        };
+        if let Some(name) = leaves.keys().find(|name| is_its_command(name)) {
+            samples.push((name.as_str(), line));
+        }
+    }
+    samples
+}
+
+#[tokio::test]
+async fn a_dry_run_changes_nothing_and_has_the_verdict_of_the_real_run() {
+    let mut program = command_line();
+    let node = prepared_node(&mut program).await;
+    let leaves = writing_leaves();
+
+    let index = || node.backend.store().view().header().index;
+    let mut untried = leaves.clone();
+    let mut failures = Vec::new();
+    let mut writes = 0;
+    for (name, line) in sample_lines(&leaves) {
+        let (support, _) = &leaves[name];
         untried.remove(name);
 
         let before = index();

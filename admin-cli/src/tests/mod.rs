@@ -4,6 +4,7 @@ mod dry_runs;
 mod grammar;
 mod help_is_complete;
 mod printed_commands;
+mod repeats;
 mod small_tld_guide;
 #[path = "../../../protocols/admin/tests/support/mod.rs"]
 mod support;

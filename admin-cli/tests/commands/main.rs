@@ -23,6 +23,7 @@ mod overrides;
 mod policy;
 mod policy_list_limits;
 mod price_changes;
+mod repeats;
 mod run_cli;
 mod second_user;
 mod spreadsheet_input;
@@ -200,7 +201,8 @@ async fn creates_domains_and_finds_outcomes() {
     assert!(out.contains("domain_create nic.example"), "{out}");
     let out = run_ok(&node, &["tld", "reserve", "example", "nic", "free"]).await;
     assert_eq!(out, "2 names are reserved in example\nregistered, and stays so: nic.example\n");
-    let output = run_on(&node, &create).await;
+    assert_eq!(run_ok(&node, &create).await, "Already up to date. Nothing was changed.\n");
+    let output = run_on(&node, &create[..5]).await;
     assert_eq!(
         (output.status, output.err.as_str()),
         (1, "namingo-admin: nic.example exists already (exists)\n")
@@ -441,11 +443,8 @@ async fn a_registrar_is_suspended_and_resumed() {
     run_ok(&node, &["registrar", "resume", "alpha"]).await;
     let out = run_ok(&node, &["registrar", "list"]).await;
     assert!(out.contains("active") && !out.contains("suspended"), "{out}");
-    let output = run_on(&node, &["registrar", "resume", "alpha"]).await;
-    assert_eq!(
-        (output.status, output.err.trim()),
-        (1, "namingo-admin: alpha is not suspended (not_suspended)")
-    );
+    let out = run_ok(&node, &["registrar", "resume", "alpha"]).await;
+    assert_eq!(out, "Already up to date. Nothing was changed.\n");
 }
 
 #[tokio::test]

@@ -108,7 +108,7 @@ async fn closing_a_tld_keeps_its_list_of_registrars() {
     assert_eq!(run_on(&node, &["tld", "open", "shop", "--registrar", "beta"]).await.status, 1);
 
     run_ok(&node, &["tld", "close", "shop"]).await;
-    assert_eq!(run_on(&node, &["tld", "close", "shop"]).await.status, 1);
+    assert_contains(&run_ok(&node, &["tld", "close", "shop"]).await, &["Nothing was changed"]);
     // Not even its first prices open a TLD that somebody has closed.
     write(&node, &format!("zone = \"shop\"\n{PRICES}"), "", "");
     apply(&node).await;
@@ -138,16 +138,15 @@ async fn a_file_opens_a_tld_only_with_its_first_prices_or_the_key_registrars() {
 }
 
 #[tokio::test]
-async fn if_changed_makes_a_repeated_apply_succeed() {
+async fn a_repeated_apply_succeeds() {
     let node = Node::start().await;
     write(&node, "zone = \"shop\"\n", "", "");
     let plan = apply(&node).await;
     let again = ["tld", "apply", "gtld.toml", "--plan", plan.trim_end().rsplit(' ').next().unwrap()];
-    let if_changed = [&again[..], &["--if-changed"]].concat();
-    assert_eq!(run_on(&node, &again).await.status, 1);
-    assert_eq!(run_ok(&node, &if_changed).await, ".shop has this policy already; nothing was changed.\n");
+    assert_eq!(run_ok(&node, &again).await, "Already up to date. Nothing was changed.\n");
+    assert_eq!(run_ok(&node, &[&again[..], &["--json"]].concat()).await, "{\n  \"unchanged\": true\n}\n");
     write(&node, "zone = \"shop\"\nlock_after_create_days = 60\n", "", "");
-    assert_eq!(run_on(&node, &if_changed).await.status, 1, "a change still needs its own plan");
+    assert_eq!(run_on(&node, &again).await.status, 1, "a change still needs its own plan");
 }
 
 #[tokio::test]

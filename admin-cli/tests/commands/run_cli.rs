@@ -7,7 +7,7 @@ use std::{
     process::{Command, Output, Stdio},
 };
 
-const PROGRAM: &str = env!("CARGO_BIN_EXE_namingo-admin");
+pub const PROGRAM: &str = env!("CARGO_BIN_EXE_namingo-admin");
 
 pub struct RunOutput {
     pub status: i32,

@@ -40,12 +40,12 @@ impl Administrator<'_> {
     }
 }
 
-async fn as_root(node: &Node, line: &str) -> String {
+pub async fn as_root(node: &Node, line: &str) -> String {
     run_ok(node, &Vec::from_iter(line.split(' '))).await
 }
 
 #[track_caller]
-fn assert_has(text: &str, parts: &[&str]) {
+pub fn assert_has(text: &str, parts: &[&str]) {
     assert!(parts.iter().all(|part| text.contains(part)), "{parts:?} in {text}");
 }
 

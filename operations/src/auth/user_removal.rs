@@ -42,6 +42,9 @@ pub struct UserRemoved {
     /// All that the user made or could see, and that still works.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub credentials: Vec<KnownCredentialView>,
+    /// Nothing was written, because it was so already.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub unchanged: bool,
 }
 
 impl Mutation for RemoveUser {
@@ -87,10 +90,17 @@ impl Workflow for RemoveUser {
             submitted.push(context.submit(revoke.prepare(context).await?).await?);
         }
 
-        let first = submitted.swap_remove(0).executed();
+        let unchanged = submitted.iter().all(|it| it.unchanged);
+        let first = submitted.swap_remove(0).executed().map_err(|waits| ApiError { unchanged, ..waits });
         let first = first.map_err(|waits| mention_tokens(waits, api_tokens.len(), revoked_tokens.len()));
         let first = first.map_err(|waits| mention_next_steps(waits, &name))?;
-        Ok(UserRemoved { svtrid: first.svtrid.to_string(), api_tokens, revoked_tokens, credentials })
+        Ok(UserRemoved {
+            svtrid: first.svtrid.to_string(),
+            api_tokens,
+            revoked_tokens,
+            credentials,
+            unchanged,
+        })
     }
 }
 

@@ -138,13 +138,20 @@ pub struct EntryPosted {
     pub svtrid: String,
     /// The number of the approval that the entry waits for.
     pub waits: Option<u64>,
+    /// Nothing was stored, because an equal request waits for approval already.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub unchanged: bool,
 }
 
 impl MutationReply for EntryPosted {
     const REPORTS_APPROVAL: bool = true;
 
     async fn build(submitted: SubmittedCommand, _: &Context) -> Result<EntryPosted, ApiError> {
-        Ok(EntryPosted { svtrid: submitted.svtrid.to_string(), waits: submitted.approval() })
+        Ok(EntryPosted {
+            svtrid: submitted.svtrid.to_string(),
+            waits: submitted.approval(),
+            unchanged: submitted.unchanged,
+        })
     }
 }
 

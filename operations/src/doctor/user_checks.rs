@@ -6,11 +6,13 @@ use super::{
     },
     DoctorFinding, Observations, growth_checks, incident_checks,
 };
-use crate::{ApiError, registrar::onboarding::has_password};
+use crate::{
+    ApiError,
+    registrar::onboarding::{has_logged_in, has_password},
+};
 use registry::{
     RegistrarId, Timestamp,
-    audit::daily_usage_counts,
-    auth::{self, Permission, Role, sign_in},
+    auth::{self, Permission, Role},
     billing,
     registrar::{self, AcceptedCertificate, Registrar},
     tld::{self, Policy},
@@ -230,24 +232,4 @@ fn account(
             format!("Ask it to pay, or give it credit with `namingo-admin billing account {handle} {currency} --limit AMOUNT`.");
         Account.warning(&format!("{handle}/{currency}"), message).with_step(step)
     }))
-}
-
-fn has_logged_in(view: &View, seen: &Observations, id: RegistrarId) -> Result<bool, StorageError> {
-    if seen.nodes.values().any(|node| node.recent_registrars.contains(&id.0))
-        || daily_usage_counts::has_commands(view, id)?
-    {
-        return Ok(true);
-    }
-
-    // Sessions are deleted some time after their end. Only users themselves can set up the other two.
-    for user in auth::users_of_tenant(view, Some(id))? {
-        let own = sign_in::load(view, &user.name)?;
-        if !auth::sessions(view, &user.name)?.is_empty()
-            || !own.recovery_codes.is_empty()
-            || !own.passkeys.is_empty()
-        {
-            return Ok(true);
-        }
-    }
-    Ok(false)
 }

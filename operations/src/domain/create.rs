@@ -163,6 +163,9 @@ pub struct DomainCreated {
     /// What would have stopped a registrar.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
+    /// Nothing was written, because it was so already.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub unchanged: bool,
 }
 
 impl MutationReply for DomainCreated {
@@ -198,6 +201,7 @@ impl MutationReply for DomainCreated {
             application,
             charges: submitted.charges,
             warnings: submitted.warnings,
+            unchanged: submitted.unchanged,
             warning: weak_authinfo.map(|needed| {
                 format!("the authInfo is too easy to guess and was not stored; to set one, {needed}")
             }),

@@ -288,6 +288,9 @@ pub struct DomainChanged {
     /// What would have stopped a registrar.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
+    /// Nothing was written, because it was so already.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub unchanged: bool,
 }
 
 impl MutationReply for DomainChanged {
@@ -299,8 +302,8 @@ impl MutationReply for DomainChanged {
             found => Some(found?),
         };
         let purged = if domain.is_none() { NameStateView::of_purged(&view, &name)? } else { None };
-        let SubmittedCommand { svtrid, charges, warnings, .. } = submitted;
-        Ok(DomainChanged { svtrid: svtrid.to_string(), domain, purged, charges, warnings })
+        let SubmittedCommand { svtrid, charges, warnings, unchanged, .. } = submitted;
+        Ok(DomainChanged { svtrid: svtrid.to_string(), domain, purged, charges, warnings, unchanged })
     }
 }
 

@@ -101,6 +101,9 @@ pub struct DryRunReport {
     /// What else it would do, in words.
     pub effects: Vec<String>,
     pub warnings: Vec<String>,
+    /// It would write nothing, because it is so already.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub unchanged: bool,
 }
 
 impl DryRunReport {
@@ -115,6 +118,8 @@ impl DryRunReport {
                 self.warnings.push(warning);
             }
         }
+        // Each command that would be written has an effect or an object.
+        self.unchanged = self.effects.is_empty() && self.objects.is_empty();
     }
 }
 
@@ -125,7 +130,6 @@ pub(crate) struct DryRunLog {
     findings: Mutex<Findings>,
 }
 
-#[derive(Default)]
 struct Findings {
     report: DryRunReport,
     /// The first one. An operation on a list goes on after it, and names it only in its reply.
@@ -140,7 +144,8 @@ struct TriedCommand {
 impl DryRunLog {
     pub(crate) fn new(services: &Services, view: View) -> DryRunLog {
         let dry_run = Mutex::new(DryRun::new(services, &view));
-        DryRunLog { view, dry_run, findings: Mutex::default() }
+        let report = DryRunReport { unchanged: true, ..DryRunReport::default() };
+        DryRunLog { view, dry_run, findings: Mutex::new(Findings { report, refusal: None }) }
     }
 
     /// The outcome that a request would have in the log.

@@ -107,6 +107,8 @@ struct Draft {
     channel: Channel,
     endpoint: Option<Endpoint>,
     credentials: DestinationCredentials,
+    /// Whether the request has a secret. It may be the stored one, which nobody may find out by trying.
+    has_secret: bool,
 }
 
 impl Draft {
@@ -121,20 +123,26 @@ impl Draft {
             &tld,
             channel,
         )?;
-        Ok(Draft { view, tld, channel, endpoint, credentials })
+        Ok(Draft { view, tld, channel, endpoint, credentials, has_secret: false })
     }
 
     fn prepare(self, context: &Context, endpoint: Endpoint) -> Result<Prepared, ApiError> {
-        let Draft { view, tld, channel, credentials, .. } = self;
+        let Draft { view, tld, channel, credentials, has_secret, .. } = self;
         let json = Zeroizing::new(serde_json::to_vec(&credentials).unwrap_or_default());
         if json.len() > SECRET_BYTES_MAX {
             return Err(ApiError::bad_request("too_large", "the private keys are larger than 64 KiB"));
         }
         let services = context.services();
         let key = duties::credentials_key(&tld, channel);
-        let sealed =
-            sealed_values::seal(services.keys.for_repository(&services.repository), &key, random()?, &json);
-        let set = DestinationSet { tld, channel, endpoint, credentials: sealed.map_err(|_| no_keys())? };
+        let credentials = match sealed_values::get(&view, &key)? {
+            // Sealing them again would make a repeat look like a change.
+            Some(stored) if !has_secret => stored,
+            _ => {
+                let keys = services.keys.for_repository(&services.repository);
+                sealed_values::seal(keys, &key, random()?, &json).map_err(|_| no_keys())?
+            }
+        };
+        let set = DestinationSet { tld, channel, endpoint, credentials };
         Prepared::based_on(&view, Command::DestinationSet(Box::new(set)))
     }
 }
@@ -203,6 +211,7 @@ impl Mutation for SetSftpDestination {
             ));
         }
 
+        draft.has_secret = self.ssh_key.is_some() || self.signing_key.is_some();
         let credentials = &mut draft.credentials;
         if let Some(key) = &self.ssh_key {
             credentials.ssh_key = ssh_keys::parse_identity(key)?;
@@ -304,6 +313,7 @@ impl SetIcannAccount {
         let user = self.user.unwrap_or(old.user);
         if let Some(password) = self.password {
             draft.credentials.password = password;
+            draft.has_secret = true;
         }
         ensure_given(&[
             ("the URL", url.is_empty()),

@@ -147,6 +147,9 @@ pub struct HostChanged {
     /// What would have stopped a registrar.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
+    /// Nothing was written, because it was so already.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub unchanged: bool,
 }
 
 impl MutationReply for HostChanged {
@@ -158,7 +161,12 @@ impl MutationReply for HostChanged {
             Err(error) if error.kind == ApiErrorKind::Refused => None,
             found => Some(found?),
         };
-        Ok(HostChanged { svtrid: submitted.svtrid.to_string(), host, warnings: submitted.warnings })
+        Ok(HostChanged {
+            svtrid: submitted.svtrid.to_string(),
+            host,
+            warnings: submitted.warnings,
+            unchanged: submitted.unchanged,
+        })
     }
 }
 

@@ -39,6 +39,9 @@ pub struct RegistrarFrozen {
     /// The first 1,000 domains that have expired, and can still be renewed or restored.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub expired: Vec<ExpiringDomain>,
+    /// Nothing was written, because it was so already.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub unchanged: bool,
 }
 
 impl MutationReply for RegistrarFrozen {
@@ -46,7 +49,12 @@ impl MutationReply for RegistrarFrozen {
         let handle = submitted.command.object();
         let found = scan(context.view().await?, move |view| Ok(DomainsAtRisk::find(view, &handle)?)).await?;
         let (expired, expiring) = found.into_views();
-        Ok(RegistrarFrozen { svtrid: submitted.svtrid.to_string(), expiring, expired })
+        Ok(RegistrarFrozen {
+            svtrid: submitted.svtrid.to_string(),
+            expiring,
+            expired,
+            unchanged: submitted.unchanged,
+        })
     }
 }
 

@@ -1,17 +1,20 @@
-//! Onboards a new or an imported registrar.
+//! Onboards a registrar that is new, or has never logged in.
 
 use super::first_networks;
 use crate::{
-    ApiError, Context, InviteUser, Mutation, Prepared, Secret, SetAccount,
+    ApiError, Context, InviteUser, Mutation, Observations, Prepared, Secret, SetAccount,
     values::{certificate::parse_certificate, network::parse_networks},
 };
 use clap::Args;
 use registry::{
     Command, CommandKind, ObjectKind, RegistrarId,
-    audit::history::{self, ChangeKind},
+    audit::{
+        daily_usage_counts,
+        history::{self, ChangeKind},
+    },
     auth::{
-        Tenant,
-        sign_in::{OnboardedRegistrar, RegistrarOnboard},
+        self, Tenant,
+        sign_in::{self, OnboardedRegistrar, RegistrarOnboard},
     },
     billing::{self, AccountSet},
     registrar::{self, AccessChange, RegistrarCreate, RegistrarPassword, RegistrarProfile, SESSIONS_DEFAULT},
@@ -20,15 +23,15 @@ use registry::{
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
-use storage::View;
+use storage::{StorageError, View};
 
-/// Gives a new or an imported registrar its EPP password and its accounts, and invites its first user.
+/// Gives a registrar its EPP password and its accounts, and invites its first user. This works until its first login.
 #[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct OnboardRegistrar {
     /// The clID: 3 to 16 letters, digits and -._
     pub handle: String,
-    /// The name that the public sees. An imported registrar has one already
+    /// The name that the public sees. An existing registrar has one already
     #[arg(long)]
     pub name: Option<String>,
     /// Where the invitation to the control panel is mailed
@@ -67,8 +70,8 @@ impl OnboardRegistrar {
         self.user.clone().unwrap_or_else(|| format!("{}-owner", stem.trim_matches('-')))
     }
 
-    /// The registrar's id if an import has added it, or `None` if it is new.
-    fn imported(&self, view: &View) -> Result<Option<RegistrarId>, ApiError> {
+    /// The registrar's id, or `None` if it is new.
+    fn existing(&self, view: &View) -> Result<Option<RegistrarId>, ApiError> {
         let handle = &self.handle;
         let Some((id, found)) = registrar::by_handle(view, handle)? else {
             let missing =
@@ -76,14 +79,8 @@ impl OnboardRegistrar {
             return self.name.as_ref().map(|_| None).ok_or(missing);
         };
 
-        // A new password would lock out a registrar that is at work.
-        if has_password(view, handle)? {
-            let message =
-                format!("{handle} has a password already; `namingo-admin doctor` shows what it lacks");
-            return Err(ApiError::bad_request("already_onboarded", message));
-        }
         if self.name.as_ref().is_some_and(|name| *name != found.profile.name) {
-            let message = format!("{handle} was imported as {}; leave out the name", found.profile.name);
+            let message = format!("{handle} exists as {}; leave out the name", found.profile.name);
             return Err(ApiError::bad_request("name", message));
         }
         Ok(Some(id))
@@ -127,29 +124,27 @@ impl OnboardRegistrar {
 
 impl Mutation for OnboardRegistrar {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
-        let imported = self.imported(&context.view().await?)?;
-        let accounts = self.accounts(&context.view().await?, imported)?;
-        let invite = InviteUser {
-            name: self.user_name(),
-            role: Some("owner".into()),
-            registrar: Some(self.handle.clone()),
-            email: self.email,
-            ..InviteUser::default()
-        };
+        let view = context.view().await?;
+        let existing = self.existing(&view)?;
+        let accounts = self.accounts(&view, existing)?;
+        let is_password_known = existing.is_some() && has_password(&view, &self.handle)?;
+        let first_user = auth::user_by_name(&view, &self.user_name())?;
+        drop(view);
+
+        let mut invite = InviteUser { name: self.user_name(), email: self.email, ..InviteUser::default() };
+        let is_repeat = is_password_known && first_user.is_some_and(|user| user.registrar == existing);
+        if !is_repeat {
+            invite.role = Some("owner".into());
+            invite.registrar = Some(self.handle.clone());
+        }
         let user = invite.command(context).await?;
 
         let handle = self.handle;
         let password = context.services().hasher.seal_for_registrar(&handle, self.password).await?;
         let certificate = self.certificate.as_deref().map(parse_certificate).transpose()?;
         let mut access = AccessChange::default();
-        let registrar = match self.name.filter(|_| imported.is_none()) {
-            None => {
-                access.add_certificate = certificate;
-                access.allow_from = parse_networks(&self.allow_from)?;
-                access.allow_from_anywhere = self.allow_from_anywhere;
-                OnboardedRegistrar::Imported(RegistrarPassword { handle, password, ends_sessions: false })
-            }
-            Some(name) => OnboardedRegistrar::New(Box::new(RegistrarCreate {
+        let registrar = match self.name {
+            Some(name) if existing.is_none() => OnboardedRegistrar::New(Box::new(RegistrarCreate {
                 handle,
                 profile: RegistrarProfile { name, ..RegistrarProfile::default() },
                 password,
@@ -157,11 +152,36 @@ impl Mutation for OnboardRegistrar {
                 allow_from: first_networks(context, &self.allow_from, self.allow_from_anywhere).await?,
                 sessions_max: SESSIONS_DEFAULT,
             })),
+            _ => {
+                access.add_certificate = certificate;
+                access.allow_from = parse_networks(&self.allow_from)?;
+                access.allow_from_anywhere = self.allow_from_anywhere;
+                OnboardedRegistrar::Imported(RegistrarPassword { handle, password, ends_sessions: false })
+            }
         };
         let onboard =
             Command::RegistrarOnboard(Box::new(RegistrarOnboard { registrar, accounts, user, access }));
+
+        if let Some(id) = existing
+            && is_password_known
+            && context.unchanged_reply(context.actor(), &onboard).await?.is_none()
+        {
+            ensure_never_logged_in(context, id, &onboard.object()).await?;
+        }
         Ok(Prepared::new(onboard))
     }
+}
+
+/// A new password would lock out a registrar that is at work.
+async fn ensure_never_logged_in(context: &Context, id: RegistrarId, handle: &str) -> Result<(), ApiError> {
+    // The nodes are asked first, because they forget a login once the state has its count.
+    let control = &context.services().control;
+    let seen = control.observe(&control.cluster_status().await, false).await;
+    if !has_logged_in(&context.view().await?, &seen, id)? {
+        return Ok(());
+    }
+    let message = format!("{handle} has logged in already; `namingo-admin doctor` shows what it lacks");
+    Err(ApiError::bad_request("already_onboarded", message))
 }
 
 /// Whether anybody knows a registrar's password. An import stores a random one, so only the history shows that.
@@ -196,4 +216,24 @@ pub(crate) fn has_password(view: &View, handle: &str) -> Result<bool, ApiError> 
             return Ok(true);
         }
     }
+}
+
+pub(crate) fn has_logged_in(view: &View, seen: &Observations, id: RegistrarId) -> Result<bool, StorageError> {
+    if seen.nodes.values().any(|node| node.recent_registrars.contains(&id.0))
+        || daily_usage_counts::has_commands(view, id)?
+    {
+        return Ok(true);
+    }
+
+    // Sessions are deleted some time after their end. Only users themselves can set up the other two.
+    for user in auth::users_of_tenant(view, Some(id))? {
+        let own = sign_in::load(view, &user.name)?;
+        if !auth::sessions(view, &user.name)?.is_empty()
+            || !own.recovery_codes.is_empty()
+            || !own.passkeys.is_empty()
+        {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }

@@ -60,8 +60,8 @@ impl Workflow for UpdateBranding {
         let prepared = Prepared::based_on(&view, command)?;
         drop(view);
 
-        context.submit(prepared).await?;
-        Ok(branding.into())
+        let unchanged = context.submit(prepared).await?.unchanged;
+        Ok(BrandingView { unchanged, ..branding.into() })
     }
 }
 
@@ -74,10 +74,13 @@ pub struct BrandingView {
     pub color: Option<String>,
     /// The media type of the logo.
     pub logo_type: Option<String>,
+    /// In the reply to a change: nothing was written, because it was so already.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub unchanged: bool,
 }
 
 impl From<Branding> for BrandingView {
     fn from(Branding { name, color, logo }: Branding) -> BrandingView {
-        BrandingView { name, color, logo_type: logo.map(|logo| logo.media_type) }
+        BrandingView { name, color, logo_type: logo.map(|logo| logo.media_type), unchanged: false }
     }
 }

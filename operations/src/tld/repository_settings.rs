@@ -81,8 +81,8 @@ impl Workflow for UpdateSettings {
         let prepared = replace_settings(&view, settings)?;
         drop(view);
 
-        context.submit(prepared).await?;
-        Ok(reply)
+        let unchanged = context.submit(prepared).await?.unchanged;
+        Ok(SettingsView { unchanged, ..reply })
     }
 }
 
@@ -156,6 +156,9 @@ pub struct SettingsView {
     /// How long an EPP write may wait for any registrar's budget. Absent: 120.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub max_wait_seconds: Option<u32>,
+    /// In the reply to a change: nothing was written, because it was so already.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub unchanged: bool,
 }
 
 fn settings_view(settings: &RepositorySettings) -> SettingsView {
@@ -171,5 +174,6 @@ fn settings_view(settings: &RepositorySettings) -> SettingsView {
         max_wait_seconds: settings.epp_wait_max_s,
         open_requests: settings.open_requests,
         mail_domains: settings.mail_domains.iter().map(ToString::to_string).collect(),
+        unchanged: false,
     }
 }

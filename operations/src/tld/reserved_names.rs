@@ -9,7 +9,7 @@ use registry::{
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use words::words;
 
 /// How many labels are processed at the same time: enough to fill the log's batches, but few compared to the commands
@@ -126,7 +126,7 @@ impl Workflow for ReleaseLabels {
         .await?;
 
         match write_batch(context, batch).await {
-            Ok(mut changed) if changed.done > 0 => {
+            Ok(mut changed) if changed.done > 0 && !changed.unchanged => {
                 changed.warnings.extend(warnings);
                 Ok(changed)
             }
@@ -144,7 +144,26 @@ fn prepare_batch(batch: LabelBatch) -> Prepared {
     })
 }
 
-/// Sends one command per label, several at a time. A refused label doesn't stop the others; an unavailable cluster
+/// The replies for those of a batch's labels that are as it asks already.
+async fn unchanged_labels(
+    context: &Context,
+    batch: &LabelBatch,
+) -> Result<BTreeMap<String, Reply>, ApiError> {
+    let view = context.leader_view().await?;
+    let context = context.clone();
+    let batch = batch.clone();
+    scan(view, move |view| {
+        let check = context.services().repeat_check(view, context.actor());
+        let mut replies = BTreeMap::new();
+        for label in &batch.labels {
+            replies.extend(check.unchanged(&batch.command_for(label))?.map(|reply| (label.clone(), reply)));
+        }
+        Ok(replies)
+    })
+    .await
+}
+
+/// Sends one command per label that changes, several at a time. A refused label doesn't stop the others; an unavailable cluster
 /// does. The labels that need approval wait for it together.
 async fn write_batch(context: &Context, mut batch: LabelBatch) -> Result<LabelsChanged, ApiError> {
     batch.tld = canonical_tld(context, &batch.tld).await?;
@@ -154,6 +173,16 @@ async fn write_batch(context: &Context, mut batch: LabelBatch) -> Result<LabelsC
     }
 
     let warnings = inner::warnings(&context.view().await?, &prepare_batch(batch.clone()).command)?;
+
+    let mut changed = LabelsChanged { warnings, ..LabelsChanged::default() };
+    let unchanged = unchanged_labels(context, &batch).await?;
+    for label in &batch.labels {
+        if let Some(reply) = unchanged.get(label) {
+            changed.add(label.clone(), reply);
+        }
+    }
+    batch.labels.retain(|label| !unchanged.contains_key(label));
+    changed.unchanged = batch.labels.is_empty();
 
     let work: Vec<_> = std::mem::take(&mut batch.labels)
         .into_iter()
@@ -165,16 +194,10 @@ async fn write_batch(context: &Context, mut batch: LabelBatch) -> Result<LabelsC
         .collect();
     let mut results = stream::iter(work).buffered(CONCURRENCY);
 
-    let mut changed = LabelsChanged { warnings, ..LabelsChanged::default() };
     let mut unapproved = BTreeSet::new();
     while let Some((label, result)) = results.next().await {
         match result {
-            Ok((_, reply)) => {
-                changed.done += 1;
-                if reply == (Reply::LabelReserved { registered: true }) {
-                    changed.registered.push(label);
-                }
-            }
+            Ok((_, reply)) => changed.add(label, &reply),
             Err(error) if matches!(error.refusal.as_deref(), Some(Refusal::ApprovalRequired)) => {
                 unapproved.insert(label.to_ascii_lowercase());
             }
@@ -215,14 +238,27 @@ fn with_rejected(error: ApiError, rejected: &[RejectedLabel]) -> ApiError {
 /// How many labels were changed, and which were rejected.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct LabelsChanged {
+    /// How many are as requested now, including those that were before.
     pub done: u64,
-    /// The changed labels whose names are registered.
+    /// Those of them whose names are registered.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub registered: Vec<String>,
     pub rejected: Vec<RejectedLabel>,
     /// The inner TLDs that are left out, and what the trademark claims for released names lack.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
+    /// Nothing was written, because all labels were so already.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub unchanged: bool,
+}
+
+impl LabelsChanged {
+    fn add(&mut self, label: String, reply: &Reply) {
+        self.done += 1;
+        if *reply == (Reply::LabelReserved { registered: true }) {
+            self.registered.push(label);
+        }
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

@@ -86,14 +86,16 @@ impl Workflow for AddProvider {
             keystore: None,
         };
         let submitted = context.write(Command::ProviderSet(set)).await?;
+        let secret = if submitted.unchanged { String::new() } else { BASE64_STANDARD.encode(secret) };
 
         Ok(ProviderAdded {
             svtrid: submitted.svtrid.to_string(),
             key,
             algorithm: algorithm.as_str().to_owned(),
-            secret: Secret::new(BASE64_STANDARD.encode(secret)),
+            secret: Secret::new(secret),
             catalog: services.control.catalog_zone(&services.repository),
             warnings: submitted.warnings,
+            unchanged: submitted.unchanged,
         })
     }
 }
@@ -103,13 +105,16 @@ pub struct ProviderAdded {
     pub svtrid: String,
     pub key: String,
     pub algorithm: String,
-    /// In base64, the form for name servers.
+    /// In base64, the form for name servers. Empty if `unchanged`.
     pub secret: Secret,
     /// The name of the zone that lists all zones (RFC 9432).
     pub catalog: String,
     /// The zones that it doesn't get, although they are inside one of its own.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
+    /// Nothing was written, because it was so already.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub unchanged: bool,
 }
 
 /// Replaces a provider's servers.

@@ -120,7 +120,11 @@ pub fn with_stored(edits: &Params, stored: &[Field]) -> Params {
 
 /// The response to a form without edits.
 pub fn unchanged(ctx: &RequestContext, form: Page) -> PageResult {
-    Ok(form.alert(Alert::new(Severity::Info, ctx.t("refusal-nothing-to-do"))).into())
+    Ok(form.alert(unchanged_alert(ctx)).into())
+}
+
+pub fn unchanged_alert(ctx: &RequestContext) -> Alert {
+    Alert::new(Severity::Info, ctx.t("refusal-nothing-to-do"))
 }
 
 /// What a browser sent for a field, in the form of [`Field::value`].

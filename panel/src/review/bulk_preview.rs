@@ -31,6 +31,7 @@ use registry::{
     audit::{history::CommandPreview, selection::new_bulk_number},
     auth::approval::{self, exceeds_daily_holds},
     domain::TransferStatus,
+    engine::unchanged::WaitingRequests,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -418,7 +419,7 @@ async fn review_again(mut ctx: RequestContext, view: View, ticket: BulkTicket) -
 /// What a confirmation finds for one command.
 #[derive(Clone)]
 enum ItemState {
-    /// It was submitted before, or its domain or price has changed since the review.
+    /// It was submitted before, changes nothing, or its domain or price has changed since the review.
     Settled(ItemOutcome),
     /// It can be executed while its domain has this version.
     Ready(Option<RecordVersion>),
@@ -440,6 +441,10 @@ fn item_states(
     let mut dry_run = DryRun::new(ctx, view, &ticket.batch.reason)?;
     dry_run.run_steps(&ticket.before)?;
     let has_other_target = NameBinding::any_changed(view, &ticket.bindings)?;
+    let by = ctx.current_user()?.user.actor(&ticket.batch.reason);
+    let check = ctx.panel.services.repeat_check(view, &by);
+    let waiting = WaitingRequests::load(check)?;
+
     let mut states = Vec::new();
     for ((_, command), (svtrid, reviewed)) in ticket.batch.commands.iter().zip(&ticket.planned) {
         if let Some(outcome) = known.remove(svtrid) {
@@ -451,6 +456,10 @@ fn item_states(
             !matches!(effects.outcome, Outcome::Refused(_)) && fingerprint(view, &effects)? != *reviewed;
         if has_changed || has_other_target {
             states.push(ItemState::Settled(ItemOutcome::Failed(ctx.t("batch-changed"))));
+        } else if matches!(effects.outcome, Outcome::Done(_)) && check.unchanged(command)?.is_some() {
+            states.push(ItemState::Settled(ItemOutcome::Done));
+        } else if ticket.needs_approval && waiting.find(command)?.is_some() {
+            states.push(ItemState::Settled(ItemOutcome::AwaitsApproval));
         } else {
             states.push(ItemState::Ready(RecordVersion::for_log(view, command)?));
         }

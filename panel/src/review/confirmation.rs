@@ -19,8 +19,10 @@ use crate::{
 };
 use operations::approval_request;
 use registry::{
-    Command, CommandKind, Freshness, MINUTE_MS, NameBinding, Outcome, RecordVersion, Reply as RegistryReply,
-    SvTrid, Timestamp, Unavailable, auth, engine::journal, registry_lock, view,
+    Command, CommandKind, Freshness, MINUTE_MS, NameBinding, Outcome, RecordVersion, Refusal,
+    Reply as RegistryReply, SvTrid, Timestamp, Unavailable, auth,
+    engine::{journal, unchanged::WaitingRequests},
+    registry_lock, view,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use storage::View;
@@ -121,6 +123,12 @@ async fn execute_ticket(ctx: &RequestContext, mut ticket: Ticket) -> PageResult 
         return Ok(PageResponse::InvalidForm(Box::new(page)));
     }
 
+    if outcome.is_none()
+        && let Some(response) = response_if_repeat(ctx, &view, &by, &ticket)?
+    {
+        return Ok(response);
+    }
+
     // Another change can still reach the log first.
     let version = RecordVersion::for_log(&view, &ticket.command)?;
     drop(view);
@@ -196,6 +204,30 @@ async fn page_if_outdated(
     ticket.needs_approval = review.needs_approval;
     let page = Box::pin(preview_page(ctx, view.clone(), ticket, &review)).await?;
     Ok(Some(page.alert(Alert::new(Severity::Warn, ctx.t("plan-stale")))))
+}
+
+/// The response to a command that would change nothing, or that its author has sent for approval already.
+fn response_if_repeat(
+    ctx: &RequestContext,
+    view: &View,
+    by: &registry::Actor,
+    ticket: &Ticket,
+) -> Result<Option<PageResponse>, PageError> {
+    if ticket.dialog.has_steps() {
+        return Ok(None);
+    }
+    let check = ctx.panel.services.repeat_check(view, by);
+    if check.unchanged(&ticket.command)?.is_some() {
+        let page = failure_page(ctx, ticket, &Outcome::Refused(Refusal::NothingToDo));
+        return Ok(Some(PageResponse::InvalidForm(Box::new(page))));
+    }
+    if ticket.needs_approval
+        && let Some(RegistryReply::ApprovalRequested { number, .. }) =
+            WaitingRequests::load(check)?.find(&ticket.command)?
+    {
+        return Ok(Some(PageResponse::Redirect(format!("/approvals/{number}"))));
+    }
+    Ok(None)
 }
 
 /// The review of such a command is never outdated. Otherwise a thief could keep an account or a lock by changing it again

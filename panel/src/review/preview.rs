@@ -22,7 +22,7 @@ use crate::{
 use operations::{ApiError, Mutation, Prepared};
 use registry::{
     Command, NameBinding, Outcome, RecordVersion, Refusal, SvTrid, Timestamp, audit::history::CommandPreview,
-    auth::required_permission,
+    auth::required_permission, engine::unchanged::is_compared,
 };
 use serde::{Deserialize, Serialize};
 use storage::View;
@@ -90,6 +90,10 @@ impl Dialog {
     #[must_use]
     pub fn with_steps(self, before: Vec<Step>, after: Vec<Step>) -> Dialog {
         Dialog { before, after, ..self }
+    }
+
+    pub(super) fn has_steps(&self) -> bool {
+        !(self.before.is_empty() && self.after.is_empty())
     }
 }
 
@@ -212,14 +216,33 @@ pub async fn build(
         Ok(prepared) => prepared,
         Err(error) => return Ok(Err(error_alert(ctx, error)?)),
     };
-    let view = ctx.latest_view().await;
+    let leader_view = ctx.leader_view().await;
+    let view = leader_view.clone().unwrap_or_else(|| ctx.view.clone());
     let review = Review::new(ctx, &view, &mut command, &reason, &dialog)?;
     if let Some(refusal) = review.refusal() {
-        let has_steps = !(dialog.before.is_empty() && dialog.after.is_empty());
-        return Ok(Err(if has_steps { step_alert(ctx, refusal) } else { refusal_alert(ctx, refusal) }));
+        return Ok(Err(if dialog.has_steps() {
+            step_alert(ctx, refusal)
+        } else {
+            refusal_alert(ctx, refusal)
+        }));
+    }
+    if !dialog.has_steps() && is_unchanged(ctx, leader_view, &command, &reason)? {
+        return Ok(Err(forms::edit::unchanged_alert(ctx)));
     }
     let ticket = Ticket::new(ctx, command, reason, dialog, &review)?;
     Ok(Ok(preview_page(ctx, view, &ticket, &review).await?))
+}
+
+/// Whether a command would change nothing. Without the leader's state, nobody can tell.
+fn is_unchanged(
+    ctx: &RequestContext,
+    leader_view: Option<View>,
+    command: &Command,
+    reason: &str,
+) -> Result<bool, PageError> {
+    let Some(view) = leader_view else { return Ok(false) };
+    let by = ctx.current_user()?.user.actor(reason);
+    Ok(ctx.panel.services.repeat_check(&view, &by).unchanged(command)?.is_some())
 }
 
 /// The button that executes a command, for a page that shows its effects on `ctx.view` itself. `None`: it would be refused.
@@ -248,6 +271,12 @@ pub async fn execute(ctx: &RequestContext, request: impl Mutation, to: &str, for
         Err(error) => return refused(error_alert(ctx, error)?),
     };
     let by = ctx.current_user()?.user.actor(&prepared.reason);
+    if is_compared(&by, &prepared.command)
+        && is_unchanged(ctx, ctx.leader_view().await, &prepared.command, &prepared.reason)?
+    {
+        return refused(forms::edit::unchanged_alert(ctx));
+    }
+
     let services = &ctx.panel.services;
     let svtrid = services.svtrids.next();
     match ctx.send(prepared.command, by, svtrid).await? {

@@ -63,7 +63,8 @@ async fn creates_and_shows_tlds_and_reserves_labels() {
         ..tld("test", ContactModel::Maximum)
     };
     client.call(&thick).await.unwrap();
-    assert_eq!(api_error(client.call(&thick).await).reason, "exists");
+    assert!(client.call(&thick).await.unwrap().unchanged);
+    assert_eq!(api_error(client.call(&tld("test", ContactModel::Minimum)).await).reason, "exists");
 
     let mark = |labels: &[&str], kind| ReserveLabels {
         name: "example".into(),
@@ -174,7 +175,8 @@ async fn registrars_log_in_with_the_credentials_set() {
 
     assert_eq!(api_error(client.call(&change("nobody", "other-secret")).await).reason, "not_found");
     assert_eq!(api_error(client.call(&change("alpha", "short")).await).reason, "password_unusable");
-    assert_eq!(api_error(client.call(&alpha("alpha-secret")).await).reason, "exists");
+    assert!(client.call(&alpha("alpha-secret")).await.unwrap().unchanged);
+    assert!(opens("other-secret") && !opens("alpha-secret"));
     let bad = operations::CreateRegistrar {
         handle: "beta".into(),
         url: Some("alpha".into()),

@@ -40,7 +40,8 @@ const WITHOUT_COMMAND: [&str; 10] = [
 /// Operations whose command needs a long history: a sent mail, a month with charges, a proposal of a colleague, members
 /// that all answer, an upgrade, a published delegation, a confirmed registry lock, an alarm, a defect, a restore, an import, or a bank statement. `duty/set-sftp` needs OpenPGP
 /// keys, and has the command of `duty/set-icann-api`.
-const NOT_REACHED: [&str; 16] = [
+const NOT_REACHED: [&str; 17] = [
+    "jobs/resume",
     "jobs/discard",
     "import/end",
     "alarm/close",
@@ -62,7 +63,7 @@ const NOT_REACHED: [&str; 16] = [
 /// Commands that only record that a query was made. Their rule does not decide who may send the query.
 const QUERIES: [&str; 4] = ["report/rows", "outcome", "disclosure/show", "zone/config"];
 
-/// Requests that lead to each kind of command of an operation. [`complete`] adds the other required fields.
+/// Requests that lead to each kind of command of an operation, and change something. [`complete`] adds the other required fields.
 fn requests(route: &str, fixture: &Fixture) -> Vec<Value> {
     let digest = "00".repeat(32);
     let cluster = "00112233445566778899aabbccddeeff";
@@ -76,7 +77,10 @@ fn requests(route: &str, fixture: &Fixture) -> Vec<Value> {
         "tld/open" => vec![json!({"name": "thick"})],
         "tld/close" => vec![json!({"name": "example"})],
         "tld/apply" => vec![json!({"file": POLICY, "plan": fixture.plan})],
-        "tld/mark" | "tld/unmark" => vec![json!({"name": "example", "kind": "blocked", "labels": ["nic"]})],
+        "tld/mark" => vec![json!({"name": "example", "kind": "blocked", "labels": ["nic"]})],
+        "tld/unmark" => vec![json!({"name": "example", "kind": "blocked", "labels": ["bad"]})],
+        "rules/set" => vec![json!({"mails_a_day": 19})],
+        "approval/set-settings" => vec![json!({"payments": true})],
         "keys/set-recovery-key" => vec![json!({"public_key": "09".repeat(32)})],
         "keys/retire" => vec![json!({"now": true})],
         "registrar/create" | "registrar/set-password" => vec![json!({"password": "alpha-secret"})],
@@ -86,7 +90,7 @@ fn requests(route: &str, fixture: &Fixture) -> Vec<Value> {
         "registrar/move-all" => vec![json!({"from": "alpha", "to": "beta"})],
         "registrar/delete-webhook" => vec![json!({"id": "wh_1"})],
         "registrar/set-api-access" => vec![json!({"refused": true})],
-        "maintenance/update" => vec![json!({"id": fixture.maintenance})],
+        "maintenance/update" => vec![json!({"id": fixture.maintenance, "description": "Upgrade"})],
         "zone/decide" => vec![json!({"decision": "freeze"})],
         "domain/update" => ["serverHold", "serverDeleteProhibited"]
             .map(|status| json!({"name": "shop.example", "add": [status], "reason": "test"}))
@@ -107,7 +111,7 @@ fn requests(route: &str, fixture: &Fixture) -> Vec<Value> {
             "person": "Police", "why": "fraud",
         })],
         "disclosure/propose" => vec![json!({"number": fixture.disclosure})],
-        "role/reset" => vec![json!({"name": "support"})],
+        "role/reset" => vec![json!({"name": "monitoring"})],
         "person/add" => vec![json!({"role": "auditor"})],
         "person/invite" => vec![json!({"name": "nina", "role": "auditor"})],
         "privacy/request" => vec![json!({"contacts": ["ada-1"], "reason": "test"})],
@@ -265,6 +269,10 @@ async fn fixture() -> Fixture {
     .await;
     node.create_registrars(&["alpha", "beta"]).await;
     node.register("shop.example").await;
+    node.request::<operations::ReserveLabels>(
+        json!({"name": "example", "kind": "blocked", "labels": ["bad"]}),
+    )
+    .await;
     node.request::<CreateTld>(json!({"name": "thick", "model": "maximum", "roid_suffix": "Y"})).await;
     node.create_contact("ada-1");
     pay_in_advance(&node).await;

@@ -12,5 +12,6 @@ mod export_import_round_trip;
 mod import_batch_order;
 mod membership;
 mod openapi;
+mod stale_follower;
 mod support;
 mod transport;

@@ -247,7 +247,7 @@ impl ContactUpdate {
         self.add.is_empty() && self.rem.is_empty() && self.has_only_statuses()
     }
 
-    fn has_only_statuses(&self) -> bool {
+    pub(crate) fn has_only_statuses(&self) -> bool {
         self.data.is_none() && self.authinfo.is_none() && self.proofs.is_empty()
     }
 

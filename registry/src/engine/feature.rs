@@ -289,6 +289,7 @@ features! {
          objection periods, grace periods, a sunrise and a landrush. A test registry has no outages.";
     DeadlinesAwaitMail = 10, "A deadline that a mail announces starts when the mail server takes that mail.";
     MailOutlastsOutages = 10, "A refused mail is tried for 90 days instead of five, and dropped mails are counted.";
+    OnboardingRepeats = 10, "An onboarding can invite a user whom the registrar has already.";
     OwnersGetRegistrarMail = 10, "Mail for a registrar without an address in its profile goes to its owner.";
     UnfreezeEndsAllAccess = 10,
         "Lifting a freeze with a new password ends webhooks, authInfo and users' credentials, and earlier transfers need an approval.";

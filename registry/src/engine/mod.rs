@@ -23,3 +23,4 @@ pub mod scheduler;
 pub(crate) mod table_declarations;
 pub mod tables;
 pub mod trace_spans;
+pub mod unchanged;

@@ -85,7 +85,8 @@ fn findings_about_imports_and_users_go_with_their_remedies() {
     log_in(&registry, "omega", onboarded.split("only now: ").nth(1).unwrap().lines().next().unwrap());
     expect(&registry, &["no login:omega"]);
 
-    assert_refused(&registry, "registrar onboard omega", "has a password already");
+    assert!(admin(&registry, "registrar onboard omega").starts_with("Already up to date"));
+    assert_refused(&registry, "registrar onboard omega --allow-from 192.0.2.0/24", "has logged in already");
     assert_refused(&registry, "registrar onboard delta", "needs a name");
     assert_refused(
         &registry,

@@ -71,13 +71,15 @@ impl ApprovalCommand {
 }
 
 async fn settings(client: &Client, request: &SetApprovalSettings) -> Result<CommandOutput, CliError> {
-    if *request != SetApprovalSettings::default() {
-        client.call(request).await?;
-    }
+    let unchanged = *request != SetApprovalSettings::default() && client.call(request).await?.unchanged;
     let now = client.call(&ShowApprovalSettings {}).await?;
     let fields =
         KeyValues::default().with("registrar access", &now.registrar_access).with("payments", &now.payments);
-    CommandOutput::new(&now, fields.text())
+    let mut report = serde_json::json!(now);
+    if unchanged {
+        report["unchanged"] = true.into();
+    }
+    Ok(CommandOutput::new(&report, fields.text())?.or_unchanged(unchanged))
 }
 
 fn row(pending: &ApprovalView) -> [String; 5] {

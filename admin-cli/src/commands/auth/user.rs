@@ -10,7 +10,7 @@ use crate::{
         columns::{KeyValues, columns, or_dash},
         generated_secrets::{GeneratedSecrets, Submission},
         list::ListArgs,
-        result::{CliError, CommandOutput},
+        result::{CliError, CommandOutput, UNCHANGED},
     },
     target_node::{CONFIG_HELP, TargetNode},
 };
@@ -268,7 +268,11 @@ impl UserCommand {
 
 async fn remove(target: &TargetNode, request: &RemoveUser) -> Result<CommandOutput, CliError> {
     let removed = target.client()?.call(request).await?;
-    let mut text = format!("{} no longer has access (svTRID {})", request.name, removed.svtrid);
+    let mut text = if removed.unchanged {
+        UNCHANGED.to_owned()
+    } else {
+        format!("{} no longer has access (svTRID {})", request.name, removed.svtrid)
+    };
     if !removed.api_tokens.is_empty() {
         text += &command_hint::complete(&format!(
             "\nThe API tokens that this user created still work. `registrar api-token revoke` ends one. To revoke \
@@ -443,6 +447,9 @@ async fn invite(target: &TargetNode, request: InviteUser) -> Result<CommandOutpu
     {
         error.message += ". To invite a new user, add --role ROLE";
     }
-    result?;
+    let receipt = result?;
+    if receipt.unchanged {
+        return CommandOutput::new(&receipt, UNCHANGED);
+    }
     show_invitation(target, &ShowInvitation { name: request.name }).await
 }

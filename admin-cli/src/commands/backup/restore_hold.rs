@@ -54,7 +54,7 @@ impl RestoreHoldCommand {
             }
             RestoreHoldCommand::Resume(request) => {
                 let done = client.call(&request).await?;
-                CommandOutput::new(&done, format!("released (svTRID {})", done.svtrid))
+                CommandOutput::receipt(&done, "released")
             }
         }
     }

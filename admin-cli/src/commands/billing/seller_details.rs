@@ -80,7 +80,8 @@ impl SellerArgs {
         }
 
         let receipt = client.call(&seller.clone().based_on(&old)).await?;
-        CommandOutput::new(&receipt, format!("{}changed (svTRID {})", render(&seller), receipt.svtrid))
+        let text = format!("{}changed (svTRID {})", render(&seller), receipt.svtrid);
+        Ok(CommandOutput::new(&receipt, text)?.or_unchanged(receipt.unchanged))
     }
 
     fn apply_to(self, old: SetSeller) -> Result<SetSeller, CliError> {

@@ -17,6 +17,6 @@ pub fn render_change(name: &str, what: &str, changed: &DomainChanged) -> Result<
             format!("The name is free.{}", dns.unwrap_or_default())
         }
     };
-    let output = CommandOutput::new(changed, format!("{head}\n{state}"))?;
+    let output = CommandOutput::new(changed, format!("{head}\n{state}"))?.or_unchanged(changed.unchanged);
     Ok(output.with_lines(&changed.charges).with_warnings(&changed.warnings))
 }

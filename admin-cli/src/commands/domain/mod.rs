@@ -298,7 +298,8 @@ impl CreateDomainArgs {
             (None, None) => format!("is registered for {} until {}", request.sponsor, created.expiry),
         };
         let text = format!("{} {state} (svTRID {}){warning}", both_forms(&created.name), created.svtrid);
-        Ok(CommandOutput::new(&created, text)?.with_lines(&created.charges).with_warnings(&created.warnings))
+        let output = CommandOutput::new(&created, text)?.or_unchanged(created.unchanged);
+        Ok(output.with_lines(&created.charges).with_warnings(&created.warnings))
     }
 }
 

@@ -117,7 +117,12 @@ impl ApiAccessCommand {
 }
 
 async fn switch(client: &Client, is_on: bool) -> Result<CommandOutput, CliError> {
-    client.call(&UpdateSettings { registrar_api: Some(is_on), ..UpdateSettings::default() }).await?;
+    let settings =
+        client.call(&UpdateSettings { registrar_api: Some(is_on), ..UpdateSettings::default() }).await?;
     let text = format!("the registrar API is {}", if is_on { "on" } else { "off" });
-    CommandOutput::new(&serde_json::json!({ "registrar_api": is_on }), text)
+    let mut report = serde_json::json!({ "registrar_api": is_on });
+    if settings.unchanged {
+        report["unchanged"] = true.into();
+    }
+    Ok(CommandOutput::new(&report, text)?.or_unchanged(settings.unchanged))
 }

@@ -31,7 +31,9 @@ pub struct UnfreezeArgs {
 pub async fn run(client: &Client, request: &FreezeRegistrar) -> Result<CommandOutput, CliError> {
     let reply = client.call(request).await?;
     let done = format!("registrar {} is frozen (svTRID {})\n", request.handle, reply.svtrid);
-    CommandOutput::new(&reply, done + &render_at_risk(&reply.expired, &reply.expiring))
+    let mut output = CommandOutput::new(&reply, done)?.or_unchanged(reply.unchanged);
+    output.text += &render_at_risk(&reply.expired, &reply.expiring);
+    Ok(output)
 }
 
 pub async fn suspend(client: &Client, request: &SuspendRegistrar) -> Result<CommandOutput, CliError> {

@@ -45,6 +45,9 @@ impl OnboardArgs {
         super::warn_if_loopback_only(client, &request.handle, &mut submission).await;
         let mut output =
             submission.render(&format!("registrar {} is onboarded", request.handle), chosen.secrets())?;
+        if submission.is_unchanged() {
+            return Ok(output);
+        }
 
         // No later error may hide the password, which nobody else knows.
         let user = request.user_name();

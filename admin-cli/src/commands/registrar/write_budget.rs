@@ -28,6 +28,8 @@ struct WriteBudgetReport {
     #[serde(flatten)]
     budget: WriteBudgetView,
     max_wait_seconds: u32,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    unchanged: bool,
 }
 
 impl WriteBudgetArgs {
@@ -52,6 +54,8 @@ impl WriteBudgetArgs {
             .with("default write budget", &budget)
             .with("maximum EPP wait", &format!("{max_wait_seconds} s"))
             .text();
-        CommandOutput::new(&WriteBudgetReport { budget, max_wait_seconds }, text)
+        let unchanged = settings.unchanged;
+        Ok(CommandOutput::new(&WriteBudgetReport { budget, max_wait_seconds, unchanged }, text)?
+            .or_unchanged(unchanged))
     }
 }

@@ -42,6 +42,7 @@ impl BrandingCommand {
         };
         let [name, color, logo] = [&branding.name, &branding.color, &branding.logo_type]
             .map(|value| value.as_deref().unwrap_or("default"));
-        CommandOutput::new(&branding, format!("name:   {name}\ncolour: {color}\nlogo:   {logo}"))
+        let text = format!("name:   {name}\ncolour: {color}\nlogo:   {logo}");
+        Ok(CommandOutput::new(&branding, text)?.or_unchanged(branding.unchanged))
     }
 }

@@ -271,10 +271,8 @@ impl CreateTldArgs {
         };
         let name = both_forms(&create.name);
         let about = self.example.map(|example| example.description() + "\n").unwrap_or_default();
-        CommandOutput::new(
-            &receipt,
-            format!("the TLD {name} is created (svTRID {})\n{about}{state}", receipt.svtrid),
-        )
+        let text = format!("the TLD {name} is created (svTRID {})\n{about}{state}", receipt.svtrid);
+        Ok(CommandOutput::new(&receipt, text)?.or_unchanged(receipt.unchanged))
     }
 }
 
@@ -416,7 +414,7 @@ async fn send_in_batches<O: operations::Operation<Reply = LabelsChanged>>(
     }
 
     let mut progress = Progress::default();
-    let mut sum = LabelsChanged::default();
+    let mut sum = LabelsChanged { unchanged: true, ..LabelsChanged::default() };
     let mut waiting = None::<ApiError>;
 
     for (n, some) in labels.chunks(BATCH_SIZE).enumerate() {
@@ -427,6 +425,7 @@ async fn send_in_batches<O: operations::Operation<Reply = LabelsChanged>>(
         match client.call(&part(some.to_vec())).await {
             Ok(changed) => {
                 sum.done += changed.done;
+                sum.unchanged &= changed.unchanged;
                 sum.registered.extend(changed.registered);
                 sum.rejected.extend(changed.rejected);
                 // most batches have the same ones
@@ -435,6 +434,7 @@ async fn send_in_batches<O: operations::Operation<Reply = LabelsChanged>>(
             }
             // each batch is an approval of its own
             Err(CallError::Failed(failure)) if failure.kind == ApiErrorKind::Waiting => {
+                sum.unchanged &= failure.unchanged;
                 let earlier =
                     waiting.take().map(|earlier| earlier.message + ". Next batch: ").unwrap_or_default();
                 waiting = Some(ApiError { message: earlier + &failure.message, ..failure });
@@ -447,7 +447,10 @@ async fn send_in_batches<O: operations::Operation<Reply = LabelsChanged>>(
         }
     }
 
-    waiting.map_or(Ok(sum), |failure| Err(CallError::Failed(failure).into()))
+    match waiting {
+        Some(failure) => Err(CallError::Failed(ApiError { unchanged: sum.unchanged, ..failure }).into()),
+        None => Ok(sum),
+    }
 }
 
 fn render_result(changed: &LabelsChanged, what: &str, tld: &str) -> Result<CommandOutput, CliError> {
@@ -464,7 +467,9 @@ fn render_result(changed: &LabelsChanged, what: &str, tld: &str) -> Result<Comma
     write_truncated(&mut text, registered, "registered");
     write_truncated(&mut text, rejected, "refused");
     text += &policy::render_warnings(&changed.warnings);
-    Ok(CommandOutput::new(changed, text)?.with_success(changed.rejected.is_empty()))
+    Ok(CommandOutput::new(changed, text)?
+        .or_unchanged(changed.unchanged)
+        .with_success(changed.rejected.is_empty()))
 }
 
 /// Prints the first lines, and how many more there are.

@@ -6,7 +6,7 @@ use crate::{
     output::{
         columns::{KeyValues, columns},
         list::ListArgs,
-        result::{CliError, CommandOutput},
+        result::{CliError, CommandOutput, UNCHANGED},
     },
 };
 use admin::{CallError, Client};
@@ -60,9 +60,6 @@ pub struct ApplyArgs {
     /// The reason, kept in the journal
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     reason: String,
-    /// End with status 0 if the TLD has this policy already, so that a script can be run again
-    #[arg(long)]
-    if_changed: bool,
 }
 
 pub async fn diff(client: &Client, request: &DiffPolicy) -> Result<CommandOutput, CliError> {
@@ -202,12 +199,7 @@ impl ApplyArgs {
 
         match &applied {
             PolicyApplied::Mistakes(errors) => render_errors(&applied, &self.file, errors),
-            PolicyApplied::Moved(plan) if self.if_changed && plan.changes.is_empty() && !plan.is_new => {
-                CommandOutput::new(
-                    &applied,
-                    format!(".{} has this policy already; nothing was changed.", both_forms(&plan.zone)),
-                )
-            }
+            PolicyApplied::Unchanged(_) => CommandOutput::new(&applied, UNCHANGED),
             PolicyApplied::Moved(plan) => {
                 let reason = match self.new {
                     true => "the TLD exists already. This is the plan for it".to_owned(),
@@ -253,7 +245,6 @@ pub async fn plan_and_apply(client: &Client, path: &Path, reason: &str) -> Resul
                 plan: Some(plan.number.clone()),
                 new: false,
                 reason: reason.to_owned(),
-                if_changed: true,
             };
             let mut output = apply.run(client).await?;
             output.text += &render_warnings(&plan.thoughts);

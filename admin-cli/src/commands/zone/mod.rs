@@ -14,7 +14,7 @@ use crate::{
         self,
         columns::{KeyValues, columns, or_dash},
         list::{ListArgs, ListOptions, page_by_key},
-        result::{CliError, CommandOutput},
+        result::{CliError, CommandOutput, UNCHANGED},
     },
     target_node::TargetNode,
 };
@@ -451,6 +451,9 @@ impl ProviderCommand {
                 };
 
                 let added = client.call(&add).await?;
+                if added.unchanged {
+                    return Ok(CommandOutput::new(&added, UNCHANGED)?.with_warnings(&added.warnings));
+                }
 
                 // An operator who supplied the secret doesn't need it printed.
                 if add.key.is_some() {
@@ -471,7 +474,9 @@ impl ProviderCommand {
                 let receipt = client.call(&change).await?;
                 let mut output =
                     CommandOutput::receipt(&receipt, &format!("{} has these servers now", change.name))?;
-                output.text += "Servers with files of `zone config` need new ones for this change.\n";
+                if !receipt.unchanged {
+                    output.text += "Servers with files of `zone config` need new ones for this change.\n";
+                }
                 Ok(output)
             }
             ProviderCommand::Remove(request) => {

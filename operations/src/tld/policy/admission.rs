@@ -35,16 +35,18 @@ impl Mutation for OpenTld {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
         scan(context.view().await?, move |view| {
             let (name, tld) = find_tld(view, &self.name)?;
-            if !tld.policy.admits_nobody() {
+            let is_open = !tld.policy.admits_nobody();
+            let registrars = if !self.registrars.is_empty() {
+                AdmittedRegistrars::These(self.registrars.into_iter().map(Into::into).collect())
+            } else if is_open {
+                tld.policy.registrars.clone()
+            } else {
+                tld::formerly_admitted(view, &name, &tld)?.unwrap_or(AdmittedRegistrars::All)
+            };
+            if is_open && registrars != tld.policy.registrars {
                 let message = format!("{name} is already open; to admit other registrars, change its policy");
                 return Err(ApiError::new(ApiErrorKind::Refused, "nothing_to_do", message));
             }
-
-            let registrars = if self.registrars.is_empty() {
-                tld::formerly_admitted(view, &name, &tld)?.unwrap_or(AdmittedRegistrars::All)
-            } else {
-                AdmittedRegistrars::These(self.registrars.into_iter().map(Into::into).collect())
-            };
             Ok(Prepared::with_optional_reason(admit(view, &name, &tld, registrars), self.reason))
         })
         .await
@@ -69,10 +71,6 @@ impl Mutation for CloseTld {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
         let view = context.view().await?;
         let (name, tld) = find_tld(&view, &self.name)?;
-        if tld.policy.admits_nobody() {
-            let message = format!("{name} is already closed");
-            return Err(ApiError::new(ApiErrorKind::Refused, "nothing_to_do", message));
-        }
         Ok(Prepared::with_optional_reason(admit(&view, &name, &tld, AdmittedRegistrars::NOBODY), self.reason))
     }
 }

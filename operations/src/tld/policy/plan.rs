@@ -11,8 +11,7 @@ use super::{
     stage_long_lists, state_conflicts,
 };
 use crate::{
-    ApiError, ApiErrorKind, Context, DateTime, FileDiagnostic, PolicyChange, PolicyFile, Query, ShortNotice,
-    Workflow,
+    ApiError, Context, DateTime, FileDiagnostic, PolicyChange, PolicyFile, Query, ShortNotice, Workflow,
     context::scan,
     migration::import_dry_run::adoption_hint,
     read_policy,
@@ -76,12 +75,12 @@ impl Workflow for ApplyPolicy {
             Err(diagnostics) => return Ok(PolicyApplied::Mistakes(diagnostics)),
         };
 
+        // This comes first, because the apply that is repeated has outdated its own plan.
+        if draft.plan.changes.is_empty() && !draft.plan.is_new {
+            return Ok(PolicyApplied::Unchanged(true));
+        }
         if draft.plan.number != self.plan {
             return Ok(PolicyApplied::Moved(draft.plan));
-        }
-        if draft.plan.changes.is_empty() && !draft.plan.is_new {
-            let message = "the file matches the current policy; there is nothing to apply";
-            return Err(ApiError::new(ApiErrorKind::Refused, "nothing_to_do", message));
         }
 
         for table in draft.tables {
@@ -124,6 +123,8 @@ pub enum PolicyApplied {
         svtrid: String,
         plan: PolicyPlan,
     },
+    /// Always `true`: nothing was written, because the TLD has this policy already.
+    Unchanged(bool),
 }
 
 /// The changes that a policy file would make.

@@ -5,4 +5,5 @@ mod comparison;
 mod confirmation;
 mod outdated;
 mod overrides;
+mod repeats;
 mod whole_records;

@@ -70,8 +70,8 @@ async fn plan_counts_affected_domains_and_applies_once() {
     node.register("young.example").await;
     let now = export(&node).await;
     assert!(plan(&node, &now).await.changes.is_empty());
-    let refused = apply(&node, &now, &plan(&node, &now).await.number).await.unwrap_err().to_string();
-    assert!(refused.ends_with("(nothing_to_do)"), "{refused}");
+    let applied = apply(&node, &now, &plan(&node, &now).await.number).await.unwrap();
+    assert_eq!(applied, PolicyApplied::Unchanged(true));
 
     let new = now
         .replace("at_expiry = \"renew\"", "at_expiry = \"hold\"")
@@ -116,9 +116,8 @@ async fn plan_counts_affected_domains_and_applies_once() {
         ExportPolicy { name: "example".into(), at: Some("2026-01-01".parse().unwrap()), lists: false };
     assert!(node.client.call(&never).await.is_err());
 
-    // the plan's number belongs to the old state of the TLD
-    let Ok(PolicyApplied::Moved(nothing)) = apply(&node, &new, &planned.number).await else { panic!() };
-    assert!(nothing.changes.is_empty());
+    // The plan's number belongs to the old state of the TLD, but a repeat needs none.
+    assert_eq!(apply(&node, &new, &planned.number).await.unwrap(), PolicyApplied::Unchanged(true));
 }
 
 #[tokio::test]

@@ -2,21 +2,24 @@
 
 use super::UserInvite;
 use crate::{
-    auth::invalid,
+    Feature,
+    auth::{invalid, user_by_name},
     billing::AccountSet,
     engine::{
         outcome::Reply,
         refusal::RuleError,
         rule::{Rule, RuleContext},
     },
-    registrar::{AccessChange, RegistrarCreate, RegistrarPassword, RegistrarUpdate},
+    registrar::{self, AccessChange, RegistrarCreate, RegistrarPassword, RegistrarUpdate},
 };
 use serde::{Deserialize, Serialize};
+use storage::StorageError;
 
 /// The order is replicated: append only.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum OnboardedRegistrar {
     New(Box<RegistrarCreate>),
+    /// It exists, and has never logged in.
     Imported(RegistrarPassword),
 }
 
@@ -38,6 +41,15 @@ impl RegistrarOnboard {
             OnboardedRegistrar::Imported(password) => password,
         }
     }
+
+    fn invites_own_user(&self, ctx: &RuleContext<'_>, handle: &str) -> Result<bool, StorageError> {
+        if let Some(add) = &self.user.add {
+            return Ok(add.registrar.as_deref() == Some(handle));
+        }
+        let Some((id, _)) = registrar::by_handle(ctx, handle)? else { return Ok(false) };
+        let user = user_by_name(ctx, &self.user.name)?;
+        Ok(Feature::OnboardingRepeats.is_on(ctx)? && user.is_some_and(|user| user.registrar == Some(id)))
+    }
 }
 
 impl Rule for RegistrarOnboard {
@@ -52,7 +64,7 @@ impl Rule for RegistrarOnboard {
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         ctx.by.ensure_operator()?;
         let handle = self.object();
-        if self.user.add.as_ref().and_then(|add| add.registrar.as_ref()) != Some(&handle) {
+        if !self.invites_own_user(ctx, &handle)? {
             return Err(invalid("registrar", "the first user must be a new user of the new registrar").into());
         }
 

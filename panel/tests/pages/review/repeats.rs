@@ -1,0 +1,42 @@
+//! A change that is made already, or waits already, is not written again.
+
+use crate::harness::{Harness, add_user, assert_has, confirm};
+use registry::auth::Role;
+
+const REASON: (&str, &str) = ("reason", "case 4711");
+
+#[tokio::test]
+async fn an_equal_request_leads_to_the_one_that_waits() {
+    let harness = Harness::new();
+    harness.operate(add_user("second", Role::Administrator, None));
+    let review = async || harness.post("administrator", "/registrars/alpha/suspend", &[REASON]).await;
+    assert!(confirm(&harness, "administrator", &review().await).await.location.starts_with("/approvals/1?"));
+
+    let again = review().await;
+    let index = harness.index();
+    assert_eq!(confirm(&harness, "administrator", &again).await.location, "/approvals/1");
+    assert_eq!(harness.index(), index);
+}
+
+#[tokio::test]
+async fn a_change_that_the_leader_has_gets_no_review_at_a_node_that_lags() {
+    let harness = Harness::new();
+    harness.fall_behind();
+    let review = async || harness.post("administrator", "/registrars/alpha/suspend", &[REASON]).await;
+    assert_eq!(confirm(&harness, "administrator", &review().await).await.status, 303);
+    assert_has(&review().await, &["no changes"]);
+}
+
+#[tokio::test]
+async fn a_bulk_action_writes_only_the_domains_that_change() {
+    let harness = Harness::new();
+    let hold = async |names: &str| {
+        let review = harness.post("support", "/bulk", &[("names", names), ("act", "hold"), REASON]).await;
+        confirm(&harness, "support", &review).await
+    };
+    hold("alpha-name.test").await;
+    let held = harness.domain("alpha-name.test");
+
+    assert_has(&hold("alpha-name.test beta-name.test").await, &["2 of 2 domains completed"]);
+    assert_eq!(harness.domain("alpha-name.test"), held);
+}
