@@ -44,6 +44,7 @@ mod node_control;
 mod partition_member;
 mod partitioned_edge;
 mod process;
+mod public_settings;
 mod quarantine;
 mod random;
 mod registry_clock;

@@ -206,6 +206,7 @@ did-zone-publish = Zone veröffentlicht
 did-drill-keep = Übung
 did-branding-set = Erscheinungsbild geändert
 did-rules-set = Einstellungen geändert
+did-public-settings-set = Öffentliche Einstellungen geändert
 did-draft-save = Entwurf gespeichert
 did-draft-drop = Entwurf verworfen
 did-list-export = Liste exportiert

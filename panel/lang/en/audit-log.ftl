@@ -206,6 +206,7 @@ did-zone-publish = Zone published
 did-drill-keep = Drill
 did-branding-set = Branding updated
 did-rules-set = Settings updated
+did-public-settings-set = Public settings updated
 did-draft-save = Draft saved
 did-draft-drop = Draft discarded
 did-list-export = List exported

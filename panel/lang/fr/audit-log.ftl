@@ -206,6 +206,7 @@ did-zone-publish = Zone publiée
 did-drill-keep = Exercice
 did-branding-set = Identité visuelle modifiée
 did-rules-set = Paramètres modifiés
+did-public-settings-set = Paramètres publics modifiés
 did-draft-save = Brouillon enregistré
 did-draft-drop = Brouillon abandonné
 did-list-export = Liste exportée

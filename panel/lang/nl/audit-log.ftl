@@ -206,6 +206,7 @@ did-zone-publish = Zone gepubliceerd
 did-drill-keep = Oefening
 did-branding-set = Huisstijl gewijzigd
 did-rules-set = Instellingen gewijzigd
+did-public-settings-set = Openbare instellingen gewijzigd
 did-draft-save = Concept opgeslagen
 did-draft-drop = Concept verworpen
 did-list-export = Lijst geëxporteerd

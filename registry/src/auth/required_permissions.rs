@@ -105,6 +105,7 @@ pub fn required_permission(command: &Command, by: &Actor) -> Option<Permission> 
         | Command::TokenCreate(_)
         | Command::TokenRemove(_)
         | Command::SettingsSet(_)
+        | Command::PublicSettingsSet(_)
         | Command::BrandingSet(_)
         | Command::DraftSave(_)
         | Command::DraftDrop(_) => Some(RulesDraft),

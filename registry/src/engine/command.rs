@@ -511,6 +511,8 @@ commands! {
         approval never, locks unrelated, loss routine, resend no, step_up never;
     ServiceNamesSet(crate::tld::ServiceNamesSet) "service_names_set" since 10, family Other,
         approval never, locks unrelated, loss routine, resend no, step_up never;
+    PublicSettingsSet(Box<crate::repository::public_settings::PublicSettingsSet>) "public_settings_set" since 10, family Other,
+        approval always, locks unrelated, loss setting, resend no, step_up never;
 }
 
 impl Command {

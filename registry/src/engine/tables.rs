@@ -39,7 +39,7 @@ use crate::{
     privacy::former_data::{FormerVersion, VersionKey},
     registrar::{BulkMove, Registrar},
     reports,
-    repository::Repository,
+    repository::{Repository, public_settings::PublicSettings},
     tld::{
         LabelEntry, LabelHistoryKey, ListChange, ListEntry, ListPart, PolicyDraft, Tld, branding::Branding,
     },
@@ -53,6 +53,8 @@ use storage::{Index, Table, TableMeta};
 pub const REPOSITORY: Table<u8, Repository> = Table::new(1, "repository");
 /// The only key is 0.
 pub const BRANDING: Table<u8, Branding> = Table::new(99, "branding");
+/// The only key is 0.
+pub const PUBLIC_SETTINGS: Table<u8, PublicSettings> = Table::new(248, "public_settings");
 pub const TLD: Table<DomainName, Tld> = Table::new(2, "tld");
 /// Reserved and blocked labels: (TLD number, label).
 pub const LABEL_ENTRY: Table<(TldId, String), LabelEntry> = Table::new(3, "mark");

@@ -391,6 +391,7 @@ pinned! { commands Command {
     RecoveryKeySet = crate::key_rotation::set_recovery_key(1, 1),
     FailureNotify = Command::FailureNotify(Box::default()),
     ServiceNamesSet = Command::ServiceNamesSet(registry::tld::ServiceNamesSet::default()),
+    PublicSettingsSet = Command::PublicSettingsSet(Box::default()),
 } }
 
 pinned! { number_series NumberSeries {

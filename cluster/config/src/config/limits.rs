@@ -1,5 +1,7 @@
 //! Limits and timeouts of a node: the section `[limits]` of `cluster.toml`. They apply to every node.
 
+use registry::repository::public_settings::{PublicSettings, QueryRate};
+
 /// The limits of a node. The file may override [`LimitsConfig::default`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LimitsConfig {
@@ -41,13 +43,14 @@ pub struct EppLimits {
 
 impl Default for LimitsConfig {
     fn default() -> LimitsConfig {
-        let public = |connections_per_source, idle_s, queries_per_minute| ServiceLimits {
+        let settings = PublicSettings::default();
+        let public = |connections_per_source, idle_s, rate: QueryRate| ServiceLimits {
             connections: 2000,
             connections_per_source,
             idle_s,
             answer_s: 30,
-            queries_per_minute,
-            queries_per_minute_of_network: 10 * queries_per_minute,
+            queries_per_minute: rate.per_source,
+            queries_per_minute_of_network: rate.per_network,
         };
         LimitsConfig {
             writes: 512,
@@ -65,10 +68,10 @@ impl Default for LimitsConfig {
                 login_s: 60,
                 frames_mib: 64,
             },
-            whois: public(100, 10, 120),
-            das: public(100, 30, 60_000),
+            whois: public(100, 10, settings.whois),
+            das: public(100, 30, settings.das),
             // A TLS proxy in front counts as one source.
-            rdap: public(1000, 15, 600),
+            rdap: public(1000, 15, settings.rdap),
         }
     }
 }

@@ -10,7 +10,9 @@ use crate::{
     domain, duties,
     engine::{
         conditional::Conditional,
-        tables::{BRANDING, CONTACT, DESTINATION, MAINTENANCE, PROVIDER, REPOSITORY, SELLER},
+        tables::{
+            BRANDING, CONTACT, DESTINATION, MAINTENANCE, PROVIDER, PUBLIC_SETTINGS, REPOSITORY, SELLER,
+        },
     },
     host,
     launch::{self, Decision},
@@ -33,6 +35,7 @@ impl RecordVersion {
             Command::SellerSet(_) => hash(&db.get(&SELLER, &0)?),
             Command::SettingsSet(_) => hash(&db.get(&REPOSITORY, &0)?.map(|it| it.settings)),
             Command::BrandingSet(_) => hash(&db.get(&BRANDING, &0)?),
+            Command::PublicSettingsSet(_) => hash(&db.get(&PUBLIC_SETTINGS, &0)?),
             Command::MaintenanceSet(set) => {
                 let Some(id) = set.id else { return Ok(None) };
                 hash(&db.get(&MAINTENANCE, &id)?)

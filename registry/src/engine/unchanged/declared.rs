@@ -46,6 +46,7 @@ pub(super) fn read_permissions(command: &Command) -> &'static [Permission] {
         | Command::LabelBatch(_)
         | Command::SetPremiumClass(_)
         | Command::SettingsSet(_)
+        | Command::PublicSettingsSet(_)
         | Command::BrandingSet(_) => &[RulesRead],
 
         Command::AccountSet(_)

@@ -2,6 +2,7 @@
 
 use super::{ConfigError, parse::Section, write::key};
 use crate::{EppLimits, LimitsConfig, ServiceLimits};
+use registry::repository::public_settings::RATE_MAX;
 use std::{
     fmt::{self, Formatter},
     ops::RangeInclusive,
@@ -23,7 +24,7 @@ const EPP: &[&str] =
 const WRITES: RangeInclusive<u32> = 1..=1000;
 const PROPOSALS: RangeInclusive<u32> = 1..=100_000;
 const CONNECTIONS: RangeInclusive<u32> = 1..=1_000_000;
-const QUERIES: RangeInclusive<u32> = 0..=1_000_000_000;
+const QUERIES: RangeInclusive<u32> = 0..=RATE_MAX;
 const SECONDS: RangeInclusive<u32> = 1..=86_400;
 /// There must be room for at least one frame.
 const FRAMES_MIB: RangeInclusive<u32> = 4..=65_536;

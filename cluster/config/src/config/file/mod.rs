@@ -18,6 +18,7 @@ mod limits_section;
 mod mail_section;
 mod parse;
 mod partitions_file;
+mod public_settings;
 mod service_section;
 mod stripe_section;
 mod validate;

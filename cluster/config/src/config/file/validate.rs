@@ -2,12 +2,13 @@
 
 use super::{ClusterFile, ConfigError, LABEL_MAX, NodeSection, TermsOfUse, parse::KeyLines};
 use crate::{ConfiguredRole, NodeAddress};
-use registry::HttpUrl;
+use registry::{
+    HttpUrl,
+    repository::public_settings::{TERMS_MAX, is_valid_terms, is_valid_url},
+};
 
 /// More nodes than anybody needs.
 const MAX_NODES: usize = 64;
-/// Longest terms in characters. Every WHOIS response ends with them.
-const MAX_TERMS: usize = 4000;
 /// Names that a repository can't have, because the node's directory uses them.
 const RESERVED_NAMES: &[&str] = &["keys"];
 
@@ -66,15 +67,12 @@ fn validate_names(file: &ClusterFile, lines: &KeyLines) -> Result<(), ConfigErro
 }
 
 fn validate_terms(terms: &TermsOfUse, lines: &KeyLines) -> Result<(), ConfigError> {
-    let printable = |text: &str| !text.chars().any(|c| c.is_control() && c != '\n');
-    let is_valid =
-        |text: &str| !text.trim().is_empty() && text.chars().count() <= MAX_TERMS && printable(text);
-    if terms.text.as_deref().is_some_and(|text| !is_valid(text)) {
+    if terms.text.as_deref().is_some_and(|text| !is_valid_terms(text)) {
         let reason =
-            format!("the terms must have 1 to {MAX_TERMS} printable characters, on one line or several");
+            format!("the terms must have 1 to {TERMS_MAX} printable characters, on one line or several");
         return Err(lines.error("repository.terms", reason));
     }
-    if terms.url.as_deref().is_some_and(|url| parse_url(url).is_none()) {
+    if terms.url.as_deref().is_some_and(|url| !is_valid_url(url)) {
         let reason = "the page with the terms must be a URL such as \"https://registry.example/terms\"";
         return Err(lines.error("repository.terms_url", reason));
     }
