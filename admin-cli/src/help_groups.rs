@@ -18,7 +18,7 @@ const COMMON_FOOTER: &str =
     "`namingo-admin --help` lists all commands. docs/how-to/small-tld.md explains the routine.";
 
 const GROUPS: &[(&str, &[&str])] = &[
-    ("Setup", &["init", "whoami", "doctor", "move", "import", "export", "branding"]),
+    ("Setup", &["init", "whoami", "doctor", "move", "import", "export", "settings", "branding"]),
     (
         "Cluster",
         &["status", "cluster", "data", "backup", "restore-hold", "keys", "jobs", "clock", "mail", "drill"],

@@ -112,6 +112,9 @@ enum Command {
     /// The registry's name, colour and logo in the control panel and on the look-up page.
     #[command(subcommand)]
     Branding(commands::tld::branding::BrandingCommand),
+    /// The terms and query rates of all nodes, and whether drills are allowed.
+    #[command(subcommand)]
+    Settings(commands::cluster::settings::SettingsCommand),
     /// Maintenance that is announced to registrars.
     #[command(subcommand)]
     Maintenance(commands::notices::MaintenanceCommand),
@@ -345,6 +348,7 @@ async fn run(cli: Cli) -> Result<CommandOutput, CliError> {
         Command::Drill(drill) => drill.run(target).await,
         Command::Clock(command) => command.run(target).await,
         Command::Branding(command) => command.run(target).await,
+        Command::Settings(command) => command.run(target).await,
         Command::Maintenance(command) => command.run(target).await,
         Command::Notice(command) => command.run(target).await,
         Command::Tld(command) => command.run(target).await,

@@ -1,12 +1,15 @@
-//! The host names in `cluster.toml`. Whoever registers the domain of one can pose as the registry.
+//! The host names in `cluster.toml` and in the URL of the terms. Whoever registers the domain of one can pose as the registry.
 
+use crate::public_settings;
 use config::{CertificateSource, ClusterFile};
 use registry::DomainName;
 use std::collections::BTreeSet;
+use storage::{Read, StorageError};
 
-pub(crate) fn of(file: &ClusterFile) -> BTreeSet<DomainName> {
+pub(crate) fn of(state: &impl Read, file: &ClusterFile) -> Result<BTreeSet<DomainName>, StorageError> {
+    let terms_url = public_settings::in_force(state, file)?.terms_url;
     let mut hosts: Vec<String> = file.epp_public_address.iter().map(|it| it.host().to_string()).collect();
-    let mut urls: Vec<&str> = file.panel_url().into_iter().chain(file.terms.url.as_deref()).collect();
+    let mut urls: Vec<&str> = file.panel_url().into_iter().chain(terms_url.as_deref()).collect();
     urls.extend(file.service.iter().map(|service| service.url.as_str()));
     urls.extend(file.feeds.values().map(|feed| feed.url.as_str()));
 
@@ -30,7 +33,7 @@ pub(crate) fn of(file: &ClusterFile) -> BTreeSet<DomainName> {
     }
 
     hosts.extend(urls.into_iter().filter_map(host_of));
-    hosts.iter().filter_map(|host| DomainName::parse(host).ok()).collect()
+    Ok(hosts.iter().filter_map(|host| DomainName::parse(host).ok()).collect())
 }
 
 /// The host of a URL, without the brackets of an IPv6 address.

@@ -21,6 +21,7 @@ use registry::zone::{Finding, ScanTarget, SigningStatus};
 use registry::{
     DomainName, SvTridGenerator, Unavailable,
     crypto::{keys::KeyFingerprint, recovery_key::RecoveryKey},
+    repository::public_settings::PublicSettings,
 };
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use storage::View;
@@ -272,6 +273,10 @@ impl NodeControl for NodeController {
 
     fn data_check(&self) -> operations::DataCheckState {
         self.data_checker.state()
+    }
+
+    fn file_settings(&self) -> PublicSettings {
+        self.file.public_settings()
     }
 
     fn allows_drills(&self) -> bool {

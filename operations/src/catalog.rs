@@ -215,6 +215,8 @@ catalog! {
     Workflow "rules/set" => UpdateSettings -> SettingsView, [RulesDraft];
     Query "branding/show" => ShowBranding -> BrandingView, [RulesRead];
     Workflow "branding/set" => UpdateBranding -> BrandingView, [RulesDraft];
+    Query "settings/show" => ShowPublicSettings -> PublicSettingsView, [RulesRead];
+    Mutation "settings/set" => UpdatePublicSettings -> Receipt, [RulesDraft];
 
     Query "history" => ShowHistory -> HistoryView, [DomainRead];
     Query "history/as-of" => ShowAsOf -> PastStateView, [DomainRead];

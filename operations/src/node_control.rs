@@ -11,6 +11,7 @@ use registry::{
     DomainName, RegistrarId, Timestamp, Unavailable,
     crypto::{keys::KeyFingerprint, recovery_key::RecoveryKey},
     registrar::LoadCounts,
+    repository::public_settings::PublicSettings,
 };
 use std::collections::BTreeMap;
 use storage::View;
@@ -217,7 +218,12 @@ pub trait NodeControl: Send + Sync {
         crate::DataCheckState::default()
     }
 
-    /// Whether `cluster.toml` allows drills.
+    /// The public settings of this node's `cluster.toml`, which apply until the cluster has stored its own.
+    fn file_settings(&self) -> PublicSettings {
+        PublicSettings::default()
+    }
+
+    /// Whether the settings allow drills.
     fn allows_drills(&self) -> bool {
         false
     }

@@ -156,18 +156,19 @@ class Guide:
         assert "/people/ada" in self.browse(f"{panel}/people")
 
     def change_a_setting(self, names: list[str]) -> None:
-        *steps, look_up = commands("Change a setting")
+        *steps, set_terms, look_up = commands("Change a setting")
         terms = "For tests only."
         assert terms not in self.execute(look_up).stdout
         for name in names:
             for command in steps:
                 self.run(command.replace("node-4", name))
-        assert terms in self.run(look_up)
+        self.run(set_terms)
+        wait_for("the edge shows the new terms", lambda: terms in self.execute(look_up).stdout)
 
         # A node that can't start can't be entered, so a wrong file must never replace its copy.
         (self.home / "node-4.toml").write_text("[cluster]\n")
         assert self.execute(steps[2]).returncode != 0
-        assert terms in self.nodes["node-4"].run("cat $NAMINGO_CONFIG")
+        assert "idle_s = 5" in self.nodes["node-4"].run("cat $NAMINGO_CONFIG")
 
     def open_findings(self) -> dict[str, str]:
         """The message of each, by its ID."""

@@ -7,7 +7,7 @@ use clap::{Args, Command};
 const NO_OBJECTS: [(&str, &[&str]); 4] = [
     (
         "there is one, which `status` or `show` describes",
-        &["branding", "clock", "cluster", "data", "jobs", "mail", "move", "restore-hold", "tmch"],
+        &["branding", "clock", "cluster", "data", "jobs", "mail", "move", "restore-hold", "settings", "tmch"],
     ),
     (
         "it groups actions on other objects",

@@ -43,6 +43,7 @@ pub use crate::{
             ClusterFile, ConfigError, DEFAULT_DAS_MEMORY_MIB, DEFAULT_LOG_KEEP_MIB, DEFAULT_STATE_CACHE_MIB,
             EDGE_FILE_NOTE, EdgeCertificateError, FeedConfig, LABEL_MAX, NodeSection, PARTITIONS_MAX,
             PartitionSection, PartitionsFile, Placement, StripeConfig, TermsOfUse, WebhooksConfig,
+            is_public_setting,
         },
         host::{Host, local_address},
         https::{AcmeConfig, CertificateSource, HttpsConfig, TlsService},

@@ -83,6 +83,15 @@ impl Reloader {
                 });
             }
         }
+
+        let stored: Vec<String> = changed.extract_if(.., |key| config::is_public_setting(key)).collect();
+        if !stored.is_empty() {
+            let keys = stored.join(", ");
+            tracing::warn!(
+                keys,
+                "SIGHUP: from feature level 10, only `namingo-admin settings set` changes these"
+            );
+        }
         if !changed.is_empty() {
             let keys = changed.join(", ");
             tracing::warn!(

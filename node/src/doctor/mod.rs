@@ -18,6 +18,7 @@ use crate::{
     configured_names::{self, host_of},
     dev_mode::CLUSTER_NAME,
     jobs::Jobs,
+    public_settings,
 };
 use command_log::CommandLog;
 use config::{ClusterFile, paths};
@@ -81,7 +82,8 @@ impl Observer {
         );
         let (ports, rdap) = tokio::join!(Box::pin(self.ports(cluster, &nodes)), Box::pin(self.rdap(&nodes)));
         let data_check = Some(Box::pin(self.jobs.observe_data(&nodes, is_requested)).await);
-        let configured_names = configured_names::of(&self.file);
+        let configured_names =
+            configured_names::of(&self.jobs.cluster.store().view(), &self.file).unwrap_or_default();
         Observations {
             nodes,
             ports,
@@ -160,7 +162,8 @@ impl Observer {
 
         NodeObservation {
             is_voter,
-            settings: self.file.shared_settings(),
+            settings: self.without_ignored(self.file.shared_settings()),
+            common_settings: Some(self.without_ignored(self.file.common_settings())),
             clock: match cluster.clock_state() {
                 ClockState::Unknown => ClockObservation::Unknown,
                 ClockState::Agrees => ClockObservation::Agrees,
@@ -189,6 +192,13 @@ impl Observer {
             data_check: self.jobs.data_checker.newest(),
             is_checking_data: self.jobs.data_checker.state().progress.is_some(),
         }
+    }
+
+    fn without_ignored(&self, mut settings: BTreeMap<String, String>) -> BTreeMap<String, String> {
+        if public_settings::are_stored(&self.jobs.cluster.store().view()) {
+            settings.retain(|key, _| !config::is_public_setting(key));
+        }
+        settings
     }
 
     async fn round_trips_ms(&self) -> BTreeMap<u64, u64> {

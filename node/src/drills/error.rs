@@ -5,7 +5,7 @@ use std::{io, path::PathBuf, time::Duration};
 
 #[derive(Debug, thiserror::Error)]
 pub enum DrillError {
-    #[error("no drills are allowed: set drills = true in [cluster] of cluster.toml and restart the nodes")]
+    #[error("no drills are allowed: run `namingo-admin settings set --drills true`")]
     Forbidden,
     #[error("an edge starts no drills")]
     FromEdge,

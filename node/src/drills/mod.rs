@@ -126,9 +126,9 @@ impl DrillRunner {
         self.last.lock().as_ref().is_some_and(|report| report.running)
     }
 
-    /// Whether `cluster.toml` allows drills.
+    /// Whether the settings allow drills.
     pub fn is_allowed(&self) -> bool {
-        self.file.drills
+        crate::public_settings::in_force(&self.cluster.store().view(), &self.file).is_ok_and(|it| it.drills)
     }
 
     /// Starts a drill and observes it from this node. `status` is the cluster's present one.

@@ -1,9 +1,9 @@
 //! Where a drill asks a node's public services, and how often.
 
 use super::public_client::Protocol;
-use config::{ClusterFile, LimitsConfig, NodeAddress};
+use config::{ClusterFile, NodeAddress};
 use operations::{ClusterStatus, MemberStatus};
-use registry::cluster::node::NodeRole;
+use registry::{cluster::node::NodeRole, repository::public_settings::PublicSettings};
 use std::{collections::BTreeMap, net::SocketAddr, time::Duration};
 
 /// The shortest pause between two queries to one port.
@@ -86,13 +86,13 @@ fn address_of(
 }
 
 /// The pause between two queries. A drill takes at most half of what the rate limit gives to one address.
-pub(super) fn query_pause(limits: &LimitsConfig, protocol: Protocol) -> Duration {
-    let limits = match protocol {
-        Protocol::Whois => limits.whois,
-        Protocol::Das => limits.das,
-        Protocol::Rdap | Protocol::RdapOverTls => limits.rdap,
+pub(super) fn query_pause(settings: &PublicSettings, protocol: Protocol) -> Duration {
+    let limit = match protocol {
+        Protocol::Whois => settings.whois,
+        Protocol::Das => settings.das,
+        Protocol::Rdap | Protocol::RdapOverTls => settings.rdap,
     };
-    let rates = [limits.queries_per_minute, limits.queries_per_minute_of_network];
+    let rates = [limit.per_source, limit.per_network];
     match rates.into_iter().filter(|rate| *rate > 0).min() {
         Some(per_minute) => (Duration::from_mins(2) / per_minute).max(PAUSE_MIN),
         None => PAUSE_MIN,
@@ -136,12 +136,12 @@ mod tests {
 
     #[test]
     fn queries_take_half_of_the_lowest_rate_limit() {
-        let mut limits = LimitsConfig::default();
+        let mut limits = PublicSettings::default();
         assert_eq!(query_pause(&limits, Protocol::Whois), Duration::from_secs(1));
         assert_eq!(query_pause(&limits, Protocol::Das), PAUSE_MIN);
 
-        limits.rdap.queries_per_minute = 0;
-        limits.rdap.queries_per_minute_of_network = 12;
+        limits.rdap.per_source = 0;
+        limits.rdap.per_network = 12;
         assert_eq!(query_pause(&limits, Protocol::Rdap), Duration::from_secs(10));
     }
 }

@@ -85,6 +85,8 @@ struct OpenPort {
 impl QueryTargets {
     pub(super) async fn find(cluster: &RaftNode, status: &ClusterStatus, file: &ClusterFile) -> QueryTargets {
         let domain = public_domain(&cluster.store().view());
+        // The store reports a failed read itself.
+        let settings = crate::public_settings::in_force(&cluster.store().view(), file).unwrap_or_default();
 
         let mut attempts = Vec::new();
         for member in &status.members {
@@ -100,7 +102,7 @@ impl QueryTargets {
         for (node, service, connected) in join_all(attempts).await {
             match connected {
                 Some((protocol, client)) => {
-                    open.push(OpenPort { node, client, pause: query_pause(&file.limits, protocol) });
+                    open.push(OpenPort { node, client, pause: query_pause(&settings, protocol) });
                 }
                 None => nodes.entry(node).or_default().not_asked.push(service),
             }

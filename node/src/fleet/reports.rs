@@ -21,6 +21,7 @@ use std::{
 /// How long a member may take to report its status.
 pub(super) const STATUS_TIMEOUT: Duration = Duration::from_millis(500);
 const SPEC: JobSpec = JobSpec { every: Duration::from_secs(2), ..JobSpec::DEFAULT };
+const HASH_CHARS: usize = 16;
 
 /// The second byte of a request.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -47,6 +48,7 @@ impl Fleet {
     fn own_health(&self, detail: Detail) -> NodeHealth {
         let replication = self.readiness.replication();
         let (disk_free_bytes, disk_size_bytes) = self.readiness.disk_space().unzip();
+        let follows_file = !crate::public_settings::are_stored(&self.cluster.store().view());
         NodeHealth {
             state: self.readiness.state().into(),
             ready: Some(self.readiness.is_ready()),
@@ -61,6 +63,7 @@ impl Fleet {
             queries_per_minute: self.state.lock().query_rates.per_minute(),
             warnings: if detail == Detail::WithWarnings { recent_warnings::all() } else { Vec::new() },
             consensus: Some(consensus_report(&self.cluster)),
+            file_settings: follows_file.then(|| self.file.public_settings_hash()),
         }
     }
 
@@ -107,6 +110,7 @@ impl Fleet {
 fn sanitize(mut health: NodeHealth, voters: &BTreeSet<u64>) -> NodeHealth {
     health.state = health.state.known().unwrap_or(MemberState::Unknown).into();
     health.label = health.label.map(|label| printable(&label, config::LABEL_MAX));
+    health.file_settings = health.file_settings.map(|hash| printable(&hash, HASH_CHARS));
     health.queries_per_minute.retain(|name, _| SERVICES.iter().any(|service| service.as_str() == name));
     health.warnings.truncate(WARNINGS_MAX);
     for warning in &mut health.warnings {

@@ -1,4 +1,5 @@
-//! Gives a new registry the recovery key and the write budget of its bootstrap manifest.
+//! Gives a new registry the recovery key and the write budget of its bootstrap manifest, and the public settings
+//! of its first leader's file.
 
 use super::{JobError, Jobs};
 use config::BootstrapManifest;
@@ -6,7 +7,10 @@ use registry::{
     Command,
     crypto::recovery_key::{self, RecoveryKey, RecoveryKeySet},
     registrar::WriteBudget,
-    repository::{self, SettingsSet},
+    repository::{
+        self, SettingsSet,
+        public_settings::{self, PublicSettings},
+    },
 };
 
 impl Jobs {
@@ -27,6 +31,15 @@ impl Jobs {
         settings.epp_wait_max_s = manifest.repository.max_wait_seconds.or(old.epp_wait_max_s);
         if settings != old {
             self.execute(Command::SettingsSet(Box::new(SettingsSet { settings }))).await?;
+        }
+        Ok(())
+    }
+
+    /// Happens once: in a new cluster, or after the raise to feature level 10.
+    pub(super) async fn adopt_public_settings(&self, of_file: &PublicSettings) -> Result<(), JobError> {
+        let adoption = public_settings::adoption(&self.cluster.store().view(), of_file.clone())?;
+        if let Some(command) = adoption {
+            self.execute(command).await?;
         }
         Ok(())
     }

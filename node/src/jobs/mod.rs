@@ -39,7 +39,6 @@ pub use integrity::data_check::DataChecker;
 pub use zone::dns_checks::DnsChecks;
 
 use crate::{
-    configured_names,
     consensus::{RaftNode, may_act_externally},
     dev_mode::{CLUSTER_NAME, DevMode},
     health::Readiness,
@@ -58,7 +57,7 @@ use registry::{
         scheduler,
     },
     registrar::AcceptedCertificate,
-    repository::RepositoryCreate,
+    repository::{RepositoryCreate, public_settings::PublicSettings},
     sandbox::{COUNTERPARTY, SandboxCreate},
 };
 use std::{
@@ -128,7 +127,12 @@ impl Jobs {
         mail: Option<mail::MailSettings>,
     ) {
         let operator = reseal_migrated_contacts::operator_certificate(bundle);
-        tasks.spawn(self.clone().run_scheduler(bundle.manifest.clone(), operator, demo));
+        tasks.spawn(self.clone().run_scheduler(
+            bundle.manifest.clone(),
+            file.public_settings(),
+            operator,
+            demo,
+        ));
         tasks.spawn(self.clone().compare_digests());
         tasks.spawn(self.clone().check_data());
 
@@ -145,7 +149,7 @@ impl Jobs {
         tasks.spawn(self.clone().count_figures());
         tasks.spawn(self.clone().copy_contacts());
         tasks.spawn(self.clone().build_indexes());
-        tasks.spawn(self.clone().reserve_own_names(configured_names::of(file)));
+        tasks.spawn(self.clone().reserve_own_names(file.clone()));
         tasks.spawn(self.clone().run_bulk_jobs());
         tasks.spawn(self.clone().apply_retention());
         self.start_feeds(tasks, file);
@@ -201,6 +205,7 @@ impl Jobs {
     async fn run_scheduler(
         self,
         bootstrap: BootstrapManifest,
+        file_settings: PublicSettings,
         operator: Option<[u8; 32]>,
         dev_mode: DevMode,
     ) {
@@ -223,7 +228,11 @@ impl Jobs {
                         && self.add_first_administrator(operator).await;
                 self.cluster.finish_membership_change().await;
                 self.run_due_tasks(last_progress.1.elapsed() >= HEARTBEAT_INTERVAL, &progress).await?;
-                if bootstrapped { Ok(()) } else { Err(JobError::Bootstrap) }
+                if bootstrapped {
+                    self.adopt_public_settings(&file_settings).await
+                } else {
+                    Err(JobError::Bootstrap)
+                }
             };
             job.run(work).await;
         }

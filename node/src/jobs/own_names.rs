@@ -5,33 +5,35 @@
 //! also stores the names, so that no registrar gets one before its reservation.
 
 use super::{JobError, Jobs};
+use crate::configured_names;
+use config::ClusterFile;
 use job::JobSpec;
 use registry::{
     Command, DomainName, domain,
     tld::{self, NameLocation, ReserveLabel, ServiceNamesSet},
 };
-use std::collections::BTreeSet;
 use storage::{StorageError, View};
 
 const NOTE: &str = "cluster.toml mentions it";
 
 impl Jobs {
     /// Runs until the task is dropped.
-    pub async fn reserve_own_names(self, hosts: BTreeSet<DomainName>) {
+    pub async fn reserve_own_names(self, file: ClusterFile) {
         let mut job = self.leader_job("own-names", JobSpec::DEFAULT);
         loop {
             job.wait().await;
-            job.run(self.reserve_domains_of(&hosts)).await;
+            job.run(self.reserve_domains_of(&file)).await;
         }
     }
 
-    async fn reserve_domains_of(&self, hosts: &BTreeSet<DomainName>) -> Result<(), JobError> {
-        let update = ServiceNamesSet::if_changed(&self.cluster.store().view(), hosts)?;
+    async fn reserve_domains_of(&self, file: &ClusterFile) -> Result<(), JobError> {
+        let hosts = configured_names::of(&self.cluster.store().view(), file)?;
+        let update = ServiceNamesSet::if_changed(&self.cluster.store().view(), &hosts)?;
         if let Some(update) = update {
             self.execute(Command::ServiceNamesSet(update)).await?;
         }
 
-        for host in hosts {
+        for host in &hosts {
             let reservation = reservation_for(&self.cluster.store().view(), host)?;
             if let Some(reservation) = reservation {
                 self.execute(Command::ReserveLabel(reservation)).await?;

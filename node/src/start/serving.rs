@@ -12,6 +12,7 @@ use crate::{
     fatal_error::{FatalError, NodeResult},
     jobs::Jobs,
     process::systemd,
+    public_settings,
     servers::public::{QueryServers, ServerDependencies, Servers},
 };
 use net::Shutdown;
@@ -34,6 +35,7 @@ pub async fn join_and_serve(
         Ok(servers) => servers,
         Err(error) => return error,
     };
+    public_settings::log_ignored_keys(&jobs.cluster.store().view(), context.file);
     report_ready(jobs, began);
 
     // A partition has no public servers of its own. It lets those of the edge answer, and never returns from here.

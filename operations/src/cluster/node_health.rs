@@ -69,6 +69,9 @@ pub struct NodeHealth {
     /// The last warnings and errors in its log, newest first.
     pub warnings: Vec<NodeWarning>,
     pub consensus: Option<ConsensusReport>,
+    /// A hash of the terms, the query rates and the other public settings in its `cluster.toml`, as long as they count.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub file_settings: Option<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

@@ -109,6 +109,7 @@ fn of_settings(command: &Command) -> Vec<RecordDiff> {
         |label: &str, tld: &str, fields| record(ComparedKind::Label, format!("{label}.{tld}"), fields);
     vec![match command {
         Command::SettingsSet(it) => record(ComparedKind::Settings, "", settings::general(&it.settings)),
+        Command::PublicSettingsSet(it) => record(ComparedKind::Settings, "", settings::public(&it.settings)),
         Command::ApprovalSettingsSet(it) => {
             let fields = switches([
                 ("registrar access", it.registrar_access),

@@ -9,11 +9,12 @@ use registry::{
     auth::approval::ApprovalSettings,
     crypto::keys::{EpochStage, KeyEpoch},
     engine::tables::{
-        ACCEPTED_FINDING, APPROVAL_SETTINGS, BRANDING, KEY_EPOCH, MAINTENANCE, RECOVERY_KEY, REPOSITORY,
+        ACCEPTED_FINDING, APPROVAL_SETTINGS, BRANDING, KEY_EPOCH, MAINTENANCE, PUBLIC_SETTINGS, RECOVERY_KEY,
+        REPOSITORY,
     },
     notices::{Impact, MaintenancePlan},
     registrar::WriteBudget,
-    repository::{Repository, RepositorySettings},
+    repository::{Repository, RepositorySettings, public_settings::PublicSettings},
     tld::branding::{Branding, Logo},
     types::dnssec::hex,
 };
@@ -24,6 +25,9 @@ use storage::StorageError;
 pub(super) fn compare(all: &mut Collector<'_>) -> Result<(), StorageError> {
     for row in all.rows.of(&REPOSITORY)? {
         all.record(ComparedKind::Settings, "", &row, repository)?;
+    }
+    for row in all.rows.of(&PUBLIC_SETTINGS)? {
+        all.setting(ComparedKind::Settings, "", &row, |it| Ok(public(&it.cloned().unwrap_or_default())))?;
     }
     for row in all.rows.of(&APPROVAL_SETTINGS)? {
         all.setting(ComparedKind::ApprovalSettings, "", &row, approval_settings)?;
@@ -84,6 +88,20 @@ pub(super) fn general(settings: &RepositorySettings) -> Vec<Field> {
     for (name, days) in retention.by_name() {
         fields.push(Field::optional(name, NonZero::new(days)).if_empty(EmptyMeaning::Off));
     }
+    fields
+}
+
+pub(super) fn public(settings: &PublicSettings) -> Vec<Field> {
+    let PublicSettings { terms, terms_url, unlimited, das_single_digit, drills, whois: _, das: _, rdap: _ } =
+        settings;
+    let mut fields = vec![
+        Field::optional("terms", terms.as_ref()).if_empty(EmptyMeaning::Default),
+        Field::optional("terms_url", terms_url.as_ref()),
+        Field::list("unlimited", unlimited),
+        Field::switch("das_single_digit", *das_single_digit),
+        Field::switch("drills", *drills),
+    ];
+    fields.extend(settings.rates_by_name().map(|(name, rate)| Field::text(name, rate)));
     fields
 }
 

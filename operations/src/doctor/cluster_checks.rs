@@ -11,7 +11,7 @@ use crate::{
     AwaitedNode, ClusterStatus, LAG_MAX, MemberState, MemberStatus, UpgradeObstacle, UpgradeStatus,
     as_sentence,
 };
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 pub(super) fn check(cluster: &ClusterStatus, seen: &Observations) -> Vec<DoctorFinding> {
     let mut found = Vec::new();
@@ -27,6 +27,7 @@ pub(super) fn check(cluster: &ClusterStatus, seen: &Observations) -> Vec<DoctorF
     found.extend(missing_reports(cluster, seen));
 
     found.extend(settings(seen));
+    found.extend(common_settings(seen));
     found.extend(distances(seen));
     for (id, node) in &seen.nodes {
         found.extend(clock(*id, node.clock));
@@ -159,27 +160,50 @@ fn lag(cluster: &ClusterStatus) -> Vec<DoctorFinding> {
     found
 }
 
-/// Compares each voter with the first of those whose settings are the most common.
-fn settings(seen: &Observations) -> Vec<DoctorFinding> {
-    let voters: Vec<_> = seen.nodes.iter().filter(|(_, node)| node.is_voter).collect();
-    let equals =
-        |node: &NodeObservation| voters.iter().filter(|(_, it)| it.settings == node.settings).count();
-    let Some((model_id, model)) = voters.iter().rev().max_by_key(|(_, node)| equals(node)) else {
-        return Vec::new();
+/// A hash of the value of each key.
+type KeyHashes = BTreeMap<String, String>;
+
+/// Compares each node with the first of the voters whose settings are the most common. Returns a sentence for each
+/// that differs.
+fn differences(
+    seen: &Observations,
+    settings_of: fn(&NodeObservation) -> Option<&KeyHashes>,
+) -> BTreeMap<u64, String> {
+    let voters = seen.nodes.iter().filter(|(_, node)| node.is_voter);
+    let voters: Vec<_> = voters.filter_map(|(id, node)| Some((id, settings_of(node)?))).collect();
+    let equals = |settings: &KeyHashes| voters.iter().filter(|(_, it)| *it == settings).count();
+    let Some((model_id, model)) = voters.iter().rev().max_by_key(|(_, settings)| equals(settings)) else {
+        return BTreeMap::new();
     };
 
-    let mut found = Vec::new();
-    for (id, node) in voters.iter().filter(|(_, node)| node.settings != model.settings) {
-        let keys: BTreeSet<&String> = node.settings.keys().chain(model.settings.keys()).collect();
-        let keys = comma_separated(
-            keys.into_iter().filter(|key| node.settings.get(*key) != model.settings.get(*key)),
-        );
-        let message =
-            format!("Node {id} and node {model_id} differ in {keys}. Only the leader's values take effect.");
-        let step = "Give all voters the same cluster.toml, and restart them one after the other.";
-        found.push(Settings.failure(&node_subject(**id), message).with_step(step));
+    let mut found = BTreeMap::new();
+    for (id, node) in &seen.nodes {
+        let Some(settings) = settings_of(node).filter(|settings| settings != model) else { continue };
+        let keys: BTreeSet<&String> = settings.keys().chain(model.keys()).collect();
+        let keys = keys.into_iter().filter(|key| settings.get(*key) != model.get(*key));
+        // An edge runs anywhere, so its texts are not trusted.
+        let keys = comma_separated(keys.map(|key| key.escape_debug()));
+        found.insert(*id, format!("Node {id} and node {model_id} differ in {keys}."));
     }
     found
+}
+
+fn settings(seen: &Observations) -> Vec<DoctorFinding> {
+    let finding = |(id, difference): (u64, String)| {
+        let step = "Give all voters the same cluster.toml, and restart them one after the other.";
+        let message = [difference.as_str(), "Only the leader's values take effect."].join(" ");
+        Settings.failure(&node_subject(id), message).with_step(step)
+    };
+    differences(seen, |node| node.is_voter.then_some(&node.settings)).into_iter().map(finding).collect()
+}
+
+/// Only a warning, because a machine can have its own proxy or its own size.
+fn common_settings(seen: &Observations) -> Vec<DoctorFinding> {
+    let finding = |(id, difference): (u64, String)| {
+        let step = "Give both the same values in cluster.toml, and restart the node whose file you change.";
+        Settings.warning(&format!("node-{id}/common"), difference).with_step(step)
+    };
+    differences(seen, |node| node.common_settings.as_ref()).into_iter().map(finding).collect()
 }
 
 fn edge_file(id: u64, EdgeFileSurplus { path, sections }: &EdgeFileSurplus) -> DoctorFinding {

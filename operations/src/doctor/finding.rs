@@ -29,7 +29,7 @@ macro_rules! checks {
 checks! {
     Nodes "nodes" "cluster" "The cluster has a leader, and all nodes answer and do their work.",
     Lag "lag" "cluster" "No node that answers is behind the leader.",
-    Settings "settings" "cluster" "All voters run with the same settings.",
+    Settings "settings" "cluster" "All nodes run with the same settings.",
     Peers "peers" "cluster" "No list of nodes that is in use is stale.",
     Clocks "clocks" "cluster" "The clocks agree.",
     Memory "memory" "cluster" "Every node fits the memory of its machine.",

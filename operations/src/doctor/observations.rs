@@ -79,6 +79,8 @@ pub struct NodeObservation {
     pub is_voter: bool,
     /// A hash of the value of each key that voters must share.
     pub settings: BTreeMap<String, String>,
+    /// The same for the keys that all nodes should share. `None` from a node of 0.9.0.
+    pub common_settings: Option<BTreeMap<String, String>>,
     /// Whether its `cluster.toml` lists the current members; `None` if nothing goes by that list.
     pub peers: Option<Probe>,
     /// By provider, for the name servers' files that this node has generated.

@@ -80,6 +80,7 @@ fn requests(route: &str, fixture: &Fixture) -> Vec<Value> {
         "tld/mark" => vec![json!({"name": "example", "kind": "blocked", "labels": ["nic"]})],
         "tld/unmark" => vec![json!({"name": "example", "kind": "blocked", "labels": ["bad"]})],
         "rules/set" => vec![json!({"mails_a_day": 19})],
+        "settings/set" => vec![json!({"whois_rate": 19})],
         "approval/set-settings" => vec![json!({"payments": true})],
         "keys/set-recovery-key" => vec![json!({"public_key": "09".repeat(32)})],
         "keys/retire" => vec![json!({"now": true})],

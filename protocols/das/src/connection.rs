@@ -38,8 +38,9 @@ pub(crate) async fn serve_connection<W, B>(
     let out = Vec::new();
     let key_buffer = Vec::new();
     let views = Vec::new();
+    let format = *context.format.borrow();
     let mut conversation =
-        Connection { stream, context, rate_limit, timeouts, buffer, out, key_buffer, views };
+        Connection { stream, context, format, rate_limit, timeouts, buffer, out, key_buffer, views };
     if let Err(cause) = conversation.run(shutdown).await {
         debug!(service = "das", %cause, "connection ended");
     }
@@ -57,6 +58,7 @@ enum Lines {
 struct Connection<'a, W, B> {
     stream: W,
     context: &'a DasContext<B>,
+    format: DasFormat,
     rate_limit: RateLimit,
     /// Timeouts: for the next complete line, and for the client to read its responses.
     timeouts: ClientTimeouts,
@@ -72,7 +74,7 @@ impl<W: AsyncRead + AsyncWrite + Unpin, B: Backend> Connection<'_, W, B> {
     async fn run(&mut self, shutdown: Shutdown) -> io::Result<()> {
         let mut deadline = ConnectionDeadline::new(shutdown, self.timeouts.idle);
         loop {
-            if self.context.format == DasFormat::SingleDigit && self.buffer.is_ready() {
+            if self.format == DasFormat::SingleDigit && self.buffer.is_ready() {
                 self.buffer.keep_first_line();
                 self.answer(Lines::Ready, &mut deadline).await?;
                 return self.stream.shutdown().await;
@@ -136,7 +138,7 @@ impl<W: AsyncRead + AsyncWrite + Unpin, B: Backend> Connection<'_, W, B> {
     }
 
     fn compose(&mut self, current: PartitionSet, lines: Lines) -> Result<(), StorageError> {
-        let Connection { context, rate_limit, buffer, out, key_buffer, views, .. } = self;
+        let Connection { context, format, rate_limit, buffer, out, key_buffer, views, .. } = self;
         let is_limited = rate_limit.is_limited() && rate_limit.take(buffer.batch_len()).is_err();
 
         let mut das = BatchLookup::new(context, views, current);
@@ -159,7 +161,7 @@ impl<W: AsyncRead + AsyncWrite + Unpin, B: Backend> Connection<'_, W, B> {
             Lines::Ready => buffer.answer_batch(out, lookup),
             Lines::Last => buffer.finish(out, lookup),
         }?;
-        if let (DasFormat::SingleDigit, Some(status)) = (context.format, last) {
+        if let (DasFormat::SingleDigit, Some(status)) = (*format, last) {
             *out = response_line::digit(status).into();
         }
 

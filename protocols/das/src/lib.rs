@@ -20,6 +20,7 @@ use std::sync::Arc;
 
 use net::{Listener, Metrics, Partitions, Peer, PlainTcp, Shutdown};
 use registry::Backend;
+use tokio::sync::watch;
 
 /// The form of responses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -30,11 +31,11 @@ pub enum DasFormat {
     SingleDigit,
 }
 
-/// Answers queries until `shutdown` is requested.
+/// Answers queries until `shutdown` is requested. A connection keeps the format with which it began.
 pub async fn serve<B: Backend>(
     listener: Listener,
     partitions: Partitions<B>,
-    format: DasFormat,
+    format: watch::Receiver<DasFormat>,
     metrics: Metrics,
     shutdown: Shutdown,
 ) {

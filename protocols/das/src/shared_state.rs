@@ -1,4 +1,4 @@
-//! What the connections of a listener share: the partitions, their cached TLDs and the metrics. None of it needs a lock.
+//! What the connections of a listener share: the partitions, their cached TLDs and the metrics. No query takes a lock.
 
 use crate::DasFormat;
 use net::{CloseReason, Metrics, Partitions, ResponseMetrics, Service};
@@ -8,6 +8,7 @@ use registry::{
 };
 use std::{io, time::Duration};
 use storage::View;
+use tokio::sync::watch;
 
 /// The metrics label of lines that could not be answered. The other labels are the statuses.
 const ERROR: &str = "error";
@@ -24,7 +25,7 @@ impl StatusCounts {
 
 pub(crate) struct DasContext<B> {
     pub(crate) partitions: Partitions<B>,
-    pub(crate) format: DasFormat,
+    pub(crate) format: watch::Receiver<DasFormat>,
     /// By the number of the partition.
     pub(crate) caches: Vec<ViewCache>,
     responses: ResponseMetrics,
@@ -32,7 +33,11 @@ pub(crate) struct DasContext<B> {
 }
 
 impl<B: Backend> DasContext<B> {
-    pub(crate) fn new(partitions: Partitions<B>, format: DasFormat, metrics: Metrics) -> DasContext<B> {
+    pub(crate) fn new(
+        partitions: Partitions<B>,
+        format: watch::Receiver<DasFormat>,
+        metrics: Metrics,
+    ) -> DasContext<B> {
         let words: Vec<_> = DasStatus::ALL.iter().map(|s| s.as_str()).chain([ERROR]).collect();
         DasContext {
             caches: partitions.all().iter().map(|_| ViewCache::default()).collect(),

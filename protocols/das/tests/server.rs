@@ -24,7 +24,8 @@ async fn server_with(repository: Standalone) -> Server {
 
 async fn limited_server(repository: Standalone, queries: QueryRates) -> Server {
     Server::start(Service::Das, queries, |listener, metrics, shutdown| {
-        das::serve(listener, net::Partitions::single(repository), das::DasFormat::Lines, metrics, shutdown)
+        let (_, format) = tokio::sync::watch::channel(das::DasFormat::Lines);
+        das::serve(listener, net::Partitions::single(repository), format, metrics, shutdown)
     })
     .await
 }

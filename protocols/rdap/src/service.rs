@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use arc_swap::{ArcSwap, Guard};
 use net::{Metrics, ResponseMetrics, Service};
 use registry::{DomainName, engine::tables::REGISTRAR, view::ViewCache};
 use storage::RevisionCache;
@@ -22,22 +23,51 @@ pub type QueryObserver = Arc<dyn Fn(QueryKind, Option<&DomainName>) + Send + Syn
 pub struct RdapService {
     pub(crate) base_url: String,
     /// The preambles for TLDs under contract with ICANN, then those for other TLDs.
-    icann_preambles: Preambles,
-    own_preambles: Preambles,
+    icann_preambles: ArcSwap<Preambles>,
+    own_preambles: ArcSwap<Preambles>,
     /// Encoded registrars for domains' responses.
     pub(crate) registrars: RevisionCache<Template>,
     pub(crate) cache: ViewCache,
     pub(crate) drop_lists: DropLists,
     pub(crate) responses: ResponseMetrics,
     pub(crate) metrics: Metrics,
-    /// The paragraphs of the terms, and their web page.
-    pub(crate) terms: Vec<String>,
-    pub(crate) terms_page: Option<String>,
+    pub(crate) terms: ArcSwap<TermsOfService>,
     pub(crate) panel_url: Option<String>,
     pub(crate) cursor_secret: Vec<u8>,
     pub(crate) disclosure: Option<DisclosureKeys>,
     pub(crate) disclosure_counts: DisclosureCounts,
     pub(crate) observer: Option<QueryObserver>,
+}
+
+pub(crate) struct TermsOfService {
+    /// At least one.
+    pub(crate) paragraphs: Vec<String>,
+    url: String,
+    media: &'static str,
+}
+
+impl TermsOfService {
+    fn new(base_url: &str, url: &str, text: &str) -> TermsOfService {
+        let lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
+        let mut paragraphs: Vec<String> = lines.map(str::to_owned).collect();
+        if paragraphs.is_empty() {
+            // RFC 9083 requires a description in every notice.
+            paragraphs.push(format!("The terms of service are at {url}"));
+        }
+        // Below the base URL is only this server's own help response.
+        let media = if url.starts_with(base_url) { JSON } else { HTML };
+        TermsOfService { paragraphs, url: url.to_owned(), media }
+    }
+
+    /// The address of their web page, if they have one.
+    pub(crate) fn page(&self) -> Option<String> {
+        (self.media == HTML).then(|| self.url.clone())
+    }
+
+    fn preambles(&self, base_url: &str, icann: bool) -> Arc<Preambles> {
+        let notice = Terms { text: &self.paragraphs, url: &self.url, media: self.media };
+        Arc::new(Preambles::new(base_url, notice, icann))
+    }
 }
 
 /// Most registrars in that cache.
@@ -78,17 +108,9 @@ impl RdapService {
             return Err(RdapConfigError::TermsUrl);
         }
 
-        let lines = terms.lines().map(str::trim).filter(|line| !line.is_empty());
-        let mut terms: Vec<String> = lines.map(str::to_owned).collect();
-        if terms.is_empty() {
-            // RFC 9083 requires a description in every notice.
-            terms.push(format!("The terms of service are at {terms_url}"));
-        }
-
-        let notice = Terms { text: &terms, url: &terms_url, media: terms_type(&base_url, &terms_url) };
-        let terms_page = (notice.media == HTML).then(|| terms_url.clone());
-        let [icann_preambles, own_preambles] =
-            [true, false].map(|icann| Preambles::new(&base_url, notice, icann));
+        let terms = TermsOfService::new(&base_url, &terms_url, terms);
+        let icann_preambles = ArcSwap::new(terms.preambles(&base_url, true));
+        let own_preambles = ArcSwap::new(terms.preambles(&base_url, false));
 
         let answers = metrics.responses(Service::Rdap, METRIC_LABELS);
         let registrars = RevisionCache::new(&[REGISTRAR.meta()], REGISTRARS);
@@ -102,8 +124,7 @@ impl RdapService {
             drop_lists: DropLists::default(),
             responses: answers,
             metrics,
-            terms,
-            terms_page,
+            terms: ArcSwap::from_pointee(terms),
             panel_url: None,
             cursor_secret: crate::search::random::<32>().map(Vec::from).unwrap_or_default(),
             disclosure: None,
@@ -135,14 +156,21 @@ impl RdapService {
         RdapService { observer: Some(observer), ..self }
     }
 
-    pub(crate) fn preambles(&self, icann: bool) -> &Preambles {
-        if icann { &self.icann_preambles } else { &self.own_preambles }
+    pub fn base_url(&self) -> &str {
+        &self.base_url
     }
-}
 
-/// Returns the media type of the terms: a web page, or this server's own help response.
-fn terms_type(base_url: &str, terms_url: &str) -> &'static str {
-    if terms_url.starts_with(base_url) { JSON } else { HTML }
+    /// Replaces the terms that [`RdapService::new`] got. The caller has checked the URL.
+    pub fn set_terms(&self, terms_url: &str, terms: &str) {
+        let terms = TermsOfService::new(&self.base_url, terms_url, terms);
+        self.icann_preambles.store(terms.preambles(&self.base_url, true));
+        self.own_preambles.store(terms.preambles(&self.base_url, false));
+        self.terms.store(Arc::new(terms));
+    }
+
+    pub(crate) fn preambles(&self, icann: bool) -> Guard<Arc<Preambles>> {
+        if icann { self.icann_preambles.load() } else { self.own_preambles.load() }
+    }
 }
 
 #[cfg(test)]

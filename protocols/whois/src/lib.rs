@@ -12,6 +12,7 @@ mod text_format;
 
 use std::sync::Arc;
 
+use arc_swap::ArcSwap;
 use net::{Listener, Metrics, Partitions, Peer, PlainTcp, ResponseMetrics, Service, Shutdown};
 use registry::{Backend, view::ViewCache};
 
@@ -27,7 +28,7 @@ pub struct WhoisContext {
 }
 
 struct PartitionContext {
-    terms: String,
+    terms: ArcSwap<String>,
     cache: ViewCache,
 }
 
@@ -35,10 +36,16 @@ impl WhoisContext {
     /// `terms` has, for each partition, the last lines of its responses. They may be empty.
     pub fn new(terms: impl IntoIterator<Item = impl Into<String>>, metrics: Metrics) -> WhoisContext {
         let responses = metrics.responses(Service::Whois, response::METRIC_LABELS);
-        let partitions = terms
-            .into_iter()
-            .map(|terms| PartitionContext { terms: terms.into(), cache: ViewCache::default() });
+        let partitions = terms.into_iter().map(|terms| PartitionContext {
+            terms: ArcSwap::from_pointee(terms.into()),
+            cache: ViewCache::default(),
+        });
         WhoisContext { partitions: partitions.collect(), responses, metrics }
+    }
+
+    /// Replaces the terms of one of the partitions.
+    pub fn set_terms(&self, partition: usize, terms: String) {
+        self.partitions[partition].terms.store(Arc::new(terms));
     }
 }
 

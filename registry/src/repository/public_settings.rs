@@ -12,13 +12,12 @@ use crate::{
 };
 use ipnet::IpNet;
 use serde::{Deserialize, Serialize};
-use std::sync::Arc;
+use std::{collections::BTreeSet, net::Ipv6Addr, sync::Arc};
 use storage::{Read, Record, StorageError};
 
 /// In characters. Every WHOIS response ends with the terms.
 pub const TERMS_MAX: usize = 4000;
 const URL_MAX: usize = 255;
-const UNLIMITED_MAX: usize = 10_000;
 pub const RATE_MAX: u32 = 1_000_000_000;
 
 const DEFAULT_TERMS: &str = "The data in this registry is provided for information only. It may not be used \
@@ -30,7 +29,7 @@ pub struct PublicSettings {
     pub terms: Option<String>,
     /// The address of the full terms.
     pub terms_url: Option<String>,
-    /// These networks may send any number of queries.
+    /// These networks may send any number of queries. By default, only loopback may.
     pub unlimited: Vec<IpNet>,
     pub whois: QueryRate,
     pub das: QueryRate,
@@ -58,7 +57,10 @@ impl Default for PublicSettings {
         PublicSettings {
             terms: None,
             terms_url: None,
-            unlimited: Vec::new(),
+            unlimited: vec![
+                IpNet::new_assert([127, 0, 0, 0].into(), 8),
+                IpNet::new_assert(Ipv6Addr::LOCALHOST.into(), 128),
+            ],
             whois: rate(120),
             das: rate(60_000),
             rdap: rate(600),
@@ -95,14 +97,16 @@ impl PublicSettings {
         if self.terms_url.as_deref().is_some_and(|url| !is_valid_url(url)) {
             return invalid("terms_url", "a URL such as https://registry.example/terms".into());
         }
-        if self.unlimited.len() > UNLIMITED_MAX {
-            return invalid("unlimited", format!("at most {UNLIMITED_MAX} networks"));
-        }
         if let Some((field, _)) = self.rates_by_name().into_iter().find(|(_, rate)| *rate > RATE_MAX) {
             return invalid(field, format!("0 to {RATE_MAX}"));
         }
         Ok(())
     }
+}
+
+/// The stored form of a list, in which equal sets are equal.
+pub fn sorted_networks(networks: impl IntoIterator<Item = IpNet>) -> Vec<IpNet> {
+    BTreeSet::from_iter(networks).into_iter().collect()
 }
 
 pub fn is_valid_terms(text: &str) -> bool {
@@ -124,14 +128,9 @@ pub fn cached(state: &impl Read) -> Result<Arc<Option<PublicSettings>>, StorageE
     state.cached(PUBLIC_SETTINGS.meta(), load)
 }
 
-/// Whether the feature level can store them.
-pub fn is_enabled(state: &impl Read) -> Result<bool, StorageError> {
-    Feature::PublicSettings.is_on(state)
-}
-
 /// The command that stores a file's values, unless somebody else is faster. `None` if there is nothing to adopt.
 pub fn adoption(state: &impl Read, settings: PublicSettings) -> Result<Option<Command>, StorageError> {
-    if !is_enabled(state)? || load(state)?.is_some() {
+    if !Feature::PublicSettings.is_on(state)? || load(state)?.is_some() {
         return Ok(None);
     }
     let command = Command::PublicSettingsSet(Box::new(PublicSettingsSet { settings }));

@@ -8,13 +8,19 @@ use tests::{
 
 #[test]
 fn das_answers_one_digit_and_closes_if_configured() {
-    let mut registry = TestCluster::start(1, 0);
+    let registry = TestCluster::start(1, 0);
     for command in [["tld", "reserve", "example", "nic"], ["tld", "block", "example", "bad"]] {
         admin_args(&registry, &command);
     }
-    assert!(registry.stop());
-    registry.configure("[cluster]\n", "[cluster]\ndas_single_digit = true\n");
-    registry.start_node(1);
+    admin_args(&registry, &["settings", "set", "--das-single-digit", "true"]);
+    registry.wait_until("DAS has the new form", || {
+        let mut stream = connect(registry.at(1, 7044)).unwrap();
+        let mut first = [0];
+        stream.write_all(b"free.example\n").unwrap();
+        stream.read_exact(&mut first).unwrap();
+        first == *b"0"
+    });
+
     let too_long = "a".repeat(2000);
     for (query, expected) in [
         ("free.example\r\n", "0"),

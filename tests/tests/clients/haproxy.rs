@@ -9,6 +9,7 @@ use std::{
     process::{Command, Stdio},
 };
 use tests::{
+    admin_cli::admin,
     process::Process,
     test_cluster::{self, TestCluster},
     wait_until,
@@ -88,10 +89,9 @@ fn query(from: u8, at: SocketAddr, sent: &str) -> std::io::Result<String> {
 fn proxy_protocol_counts_real_client_and_queries_survive_quorum_loss() {
     let Some(haproxy) = tool("haproxy") else { return };
     let mut registry = TestCluster::start(3, 0);
+    admin(&registry, "settings set --unlimited 127.0.0.1 ::1 --whois-rate 2 --rdap-rate 1");
     assert!(registry.stop());
-    let access = "[access]\nproxies = [\"127.0.0.1\"]\nunlimited = [\"127.0.0.1\", \"::1\"]\n";
-    registry.configure("[limits.whois]\n", &format!("{access}[limits.whois]\nqueries_per_minute = 2\n"));
-    registry.configure("[limits.rdap]\n", "[limits.rdap]\nqueries_per_minute = 1\n");
+    registry.configure("[limits.whois]\n", "[access]\nproxies = [\"127.0.0.1\"]\n[limits.whois]\n");
     registry.restart(3, 0);
     let proxy = start(&haproxy, &registry);
     let page =

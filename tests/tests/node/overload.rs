@@ -21,7 +21,7 @@ use std::{
 };
 use test_support::{Deadline, by_size};
 use tests::{
-    admin_cli::admin_args,
+    admin_cli::{admin, admin_args},
     epp_session::Session,
     test_cluster::{TestCluster, connect, connect_from, das, http, whois},
     wait_until,
@@ -437,10 +437,11 @@ fn many_sessions_create_in_parallel_without_failure() {
 
 #[test]
 fn a_flood_from_one_prefix_is_limited_and_a_client_elsewhere_is_served() {
-    let mut registry =
-        with_limits(&QUERIES.map(|(service, _)| (service, "queries_per_minute_of_network = 3")));
+    let mut registry = TestCluster::start(1, 0);
+    let rates = "--whois-network-rate 3 --das-network-rate 3 --rdap-network-rate 3";
+    admin(&registry, &format!("settings set --no-unlimited {rates}"));
+    // After a start, the very first query meets them.
     assert!(registry.stop());
-    registry.configure("[limits.whois]\n", "[access]\nunlimited = []\n[limits.whois]\n");
     registry.restart(1, 0);
     let rdap = "GET /domain/example.test HTTP/1.1\r\nHost: localhost\r\n\r\n";
     for (port, query, served, limited) in [

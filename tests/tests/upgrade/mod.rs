@@ -10,6 +10,7 @@ mod edges;
 mod index_build;
 mod mixed_cluster;
 mod old_levels;
+mod public_settings;
 mod released_data;
 mod webhook_urls;
 

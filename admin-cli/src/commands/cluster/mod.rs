@@ -12,6 +12,7 @@ pub(crate) mod recover;
 pub(crate) mod rejoin_steps;
 pub(crate) mod replace_node;
 pub(crate) mod sealing_keys;
+pub(crate) mod settings;
 pub(crate) mod status;
 mod trace;
 pub(crate) mod upgrade;

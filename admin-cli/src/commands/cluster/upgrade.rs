@@ -43,6 +43,9 @@ struct UpgradePlan {
     newest: u8,
     /// The nodes that can't read it yet, or don't answer.
     lacking: Vec<u64>,
+    /// The nodes whose `cluster.toml` has other public settings than the leader's, which the raise adopts.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    differing: Vec<u64>,
     /// When it happens by itself, and what it changes. Absent if the answering node doesn't know the new level.
     #[serde(skip_serializing_if = "Option::is_none")]
     upgrade: Option<UpgradeStatus>,
@@ -53,12 +56,26 @@ impl UpgradePlan {
         let newest = status.members.iter().filter_map(|member| member.reads).max().unwrap_or(status.level);
         let lacks = |member: &&MemberStatus| member.reads.is_none_or(|reads| reads < newest);
         let lacking = status.members.iter().filter(lacks).map(|member| member.id).collect();
-        UpgradePlan { level: status.level, newest, lacking, upgrade: status.upgrade.clone() }
+        UpgradePlan {
+            level: status.level,
+            newest,
+            lacking,
+            differing: differing_nodes(status),
+            upgrade: status.upgrade.clone(),
+        }
     }
 
     fn is_done(&self) -> bool {
         self.newest == self.level
     }
+}
+
+fn differing_nodes(status: &ClusterStatus) -> Vec<u64> {
+    let settings = |member: &MemberStatus| member.health.as_ref()?.file_settings.clone();
+    let leader = status.members.iter().find(|member| Some(member.id) == status.leader);
+    let Some(adopted) = leader.and_then(settings) else { return Vec::new() };
+    let differs = |member: &&MemberStatus| settings(member).is_some_and(|own| own != adopted);
+    status.members.iter().filter(differs).map(|member| member.id).collect()
 }
 
 impl UpgradeArgs {
@@ -95,7 +112,7 @@ fn render(status: &ClusterStatus, plan: &UpgradePlan) -> String {
     };
     let rows: Vec<_> = status.members.iter().map(row).collect();
     let table = columns(["NODE", "VERSION", "READS UP TO LEVEL"], &rows);
-    let UpgradePlan { level, newest, lacking, upgrade } = plan;
+    let UpgradePlan { level, newest, lacking, differing, upgrade } = plan;
     let nodes: Vec<String> = lacking.iter().map(u64::to_string).collect();
     let verdict = match lacking.is_empty() {
         _ if plan.is_done() => "There is nothing to do: no node knows a newer level.".to_owned(),
@@ -111,7 +128,15 @@ fn render(status: &ClusterStatus, plan: &UpgradePlan) -> String {
             )
         }
     };
-    let outlook = upgrade.as_ref().map(render_outlook).unwrap_or_default();
+    let mut outlook = upgrade.as_ref().map(render_outlook).unwrap_or_default();
+    if !differing.is_empty() {
+        let nodes: Vec<String> = differing.iter().map(u64::to_string).collect();
+        outlook += &format!(
+            "\nAll nodes get the terms, query rates and other public settings of the leader's cluster.toml.\n\
+             These nodes have other values now: {}. To see the keys: namingo-admin doctor\n",
+            nodes.join(", ")
+        );
+    }
     format!(
         "The cluster uses feature level {level}.\n\n{table}{}",
         command_hint::complete(&format!("{outlook}\n{verdict}"))
@@ -181,7 +206,7 @@ mod tests {
     #[test]
     fn a_level_waits_for_every_node() {
         assert_eq!(planned(1, &[Some(2), Some(1), None]).lacking, [2, 3]);
-        let ready = UpgradePlan { level: 1, newest: 2, lacking: vec![], upgrade: None };
+        let ready = UpgradePlan { level: 1, newest: 2, lacking: vec![], differing: vec![], upgrade: None };
         assert_eq!(planned(1, &[Some(2), Some(2)]), ready);
         assert!(planned(2, &[Some(2), Some(2)]).is_done());
         assert!(planned(1, &[None, None]).is_done());

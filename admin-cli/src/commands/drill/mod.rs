@@ -30,7 +30,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// The node you ask observes. It writes throughout, without changing any object, and queries the WHOIS, RDAP and DAS
 /// of every node. The drill fails if a write fails or is lost, or if a running node leaves a query unanswered.
 ///
-/// Needs drills = true in cluster.toml. Each fault ends by itself, even if this command is interrupted. Then
+/// Needs `settings set --drills true`. Each fault ends by itself, even if this command is interrupted. Then
 /// `drill status` has the result.
 #[derive(Debug, Args)]
 #[command(after_long_help = "Examples:\n  \

@@ -1,6 +1,7 @@
 //! Networks with special treatment by the public services: the section `[access]` of `cluster.toml`.
 
 use ipnet::IpNet;
+use registry::repository::public_settings::PublicSettings;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AccessConfig {
@@ -17,14 +18,10 @@ pub struct AccessConfig {
 impl Default for AccessConfig {
     /// By default only this machine has no limits.
     fn default() -> AccessConfig {
-        let loopback = [
-            IpNet::new_assert([127, 0, 0, 0].into(), 8),
-            IpNet::new_assert([0, 0, 0, 0, 0, 0, 0, 1].into(), 128),
-        ];
         AccessConfig {
             proxies: Vec::new(),
             refused: Vec::new(),
-            unlimited: loopback.into(),
+            unlimited: PublicSettings::default().unlimited,
             metrics: Vec::new(),
         }
     }

@@ -7,6 +7,7 @@ mod epp;
 mod listener;
 mod panel;
 mod queries;
+mod settings_follower;
 mod terms;
 
 pub use context::{QueryDependencies, ServerDependencies};
@@ -21,6 +22,7 @@ use config::{ClusterFile, NodeBundle, NodeSection};
 use context::ServerContext;
 use net::{Partitions, Shutdown};
 use registry::{Backend, reports::Counter};
+use settings_follower::SettingsFollower;
 use std::{future::pending, slice, sync::Arc};
 use tokio::{net::TcpListener, task::JoinSet};
 
@@ -105,11 +107,13 @@ impl Servers {
         let node = deps.node;
         let mut tasks = JoinSet::new();
 
-        queries::open_whois(&mut tasks, &deps, shutdown).await?;
-        queries::open_das(&mut tasks, &deps, shutdown).await?;
+        let mut follower = SettingsFollower::new(&deps);
+        queries::open_whois(&mut tasks, &deps, &mut follower, shutdown).await?;
+        queries::open_das(&mut tasks, &deps, &follower, shutdown).await?;
 
         let certificates = Certificates::load(file, node, &deps.node_metrics)?;
-        queries::open_rdap(&mut tasks, &deps, &certificates, shutdown).await?;
+        queries::open_rdap(&mut tasks, &deps, &mut follower, &certificates, shutdown).await?;
+        tasks.spawn(follower.run(shutdown.clone()));
 
         // The ACME server checks an order on these ports, so they are open before a renewal begins.
         queries::open_acme_challenges(&mut tasks, &deps, shutdown).await?;

@@ -3,6 +3,7 @@
 
 use super::{
     context::QueryDependencies,
+    settings_follower::SettingsFollower,
     terms::{terms, terms_url, whois_terms},
 };
 use crate::{
@@ -11,7 +12,6 @@ use crate::{
     fatal_error::{FatalError, NodeResult},
 };
 use config::{NodeSection, TlsService};
-use das::DasFormat;
 use net::{Partitions, PlainTcp, RateLimiter, Service, Shutdown, http_connection::ConnectionMetrics};
 use rdap::{DisclosureKeys, QueryKind, QueryObserver, RdapService};
 use registry::{Backend, DomainName, RegistrarId, reports::Counter};
@@ -22,12 +22,14 @@ use whois::WhoisContext;
 pub async fn open_whois(
     tasks: &mut JoinSet<()>,
     deps: &QueryDependencies<'_>,
+    follower: &mut SettingsFollower,
     shutdown: &Shutdown,
 ) -> NodeResult {
     let Some(address) = deps.section().addresses.whois else { return Ok(()) };
 
-    let terms_by_partition = deps.files.iter().map(whois_terms);
+    let terms_by_partition = follower.partitions.iter().map(|it| whois_terms(&it.settings, &it.file));
     let context = Arc::new(WhoisContext::new(terms_by_partition, deps.metrics.clone()));
+    follower.whois = Some(context.clone());
 
     let listener = deps.listen(Service::Whois, address).await?;
     tasks.spawn(whois::serve(listener, deps.partitions.clone(), context, shutdown.clone()));
@@ -37,11 +39,12 @@ pub async fn open_whois(
 pub async fn open_das(
     tasks: &mut JoinSet<()>,
     deps: &QueryDependencies<'_>,
+    follower: &SettingsFollower,
     shutdown: &Shutdown,
 ) -> NodeResult {
     let Some(address) = deps.section().addresses.das else { return Ok(()) };
 
-    let format = if deps.first_file().das_single_digit { DasFormat::SingleDigit } else { DasFormat::Lines };
+    let format = follower.das_format.subscribe();
     let metrics = deps.metrics.clone();
 
     let listener = deps.listen(Service::Das, address).await?;
@@ -60,6 +63,7 @@ struct RdapEndpoint<'a> {
 pub async fn open_rdap(
     tasks: &mut JoinSet<()>,
     deps: &QueryDependencies<'_>,
+    follower: &mut SettingsFollower,
     certificates: &Certificates,
     shutdown: &Shutdown,
 ) -> NodeResult {
@@ -71,7 +75,7 @@ pub async fn open_rdap(
         // Responses contain their base URL, so only endpoints with the same one can share their services.
         let base_url = rdap_base_url(section, &endpoint);
         if !services_by_url.contains_key(&base_url) {
-            services_by_url.insert(base_url.clone(), rdap_services(deps, &base_url)?);
+            services_by_url.insert(base_url.clone(), rdap_services(deps, follower, &base_url)?);
         }
         let services = services_by_url[&base_url].clone();
 
@@ -116,9 +120,15 @@ fn rdap_base_url(section: &NodeSection, endpoint: &RdapEndpoint<'_>) -> String {
 }
 
 /// One service for each partition, because each has its own terms and its own reports.
-fn rdap_services(deps: &QueryDependencies<'_>, base_url: &str) -> Result<Vec<Arc<RdapService>>, FatalError> {
+fn rdap_services(
+    deps: &QueryDependencies<'_>,
+    follower: &mut SettingsFollower,
+    base_url: &str,
+) -> Result<Vec<Arc<RdapService>>, FatalError> {
     let mut by_partition = Vec::new();
-    for (index, file) in deps.files.iter().enumerate() {
+    for (index, partition) in follower.partitions.iter_mut().enumerate() {
+        let file = &partition.file;
+        let settings = &partition.settings;
         let disclosure = deps.services.map(|services| DisclosureKeys {
             keys: services.keys.clone(),
             svtrids: services.svtrids.clone(),
@@ -126,14 +136,20 @@ fn rdap_services(deps: &QueryDependencies<'_>, base_url: &str) -> Result<Vec<Arc
         let partitions = deps.partitions.clone();
         let observer: QueryObserver = Arc::new(move |kind, name| count_query(&partitions, index, kind, name));
 
-        let service =
-            RdapService::new(base_url, terms_url(file, base_url), &terms(file), deps.metrics.clone())
-                .map_err(|error| FatalError::with_context(file.path.display(), error))?
-                .with_panel_url(file.panel_url())
-                .observe_queries(observer)
-                .with_cursor_secret(&deps.cursor_secret)
-                .with_disclosure(disclosure);
-        by_partition.push(Arc::new(service));
+        let service = RdapService::new(
+            base_url,
+            terms_url(settings, base_url),
+            &terms(settings, file),
+            deps.metrics.clone(),
+        )
+        .map_err(|error| FatalError::with_context(file.path.display(), error))?
+        .with_panel_url(file.panel_url())
+        .observe_queries(observer)
+        .with_cursor_secret(&deps.cursor_secret)
+        .with_disclosure(disclosure);
+        let service = Arc::new(service);
+        partition.rdap.push(service.clone());
+        by_partition.push(service);
     }
     Ok(by_partition)
 }

@@ -241,6 +241,7 @@ impl Page {
             ]
         });
 
+        let terms = service.terms.load();
         Page {
             texts,
             title: texts.get(&format!("{id}-title")),
@@ -262,8 +263,8 @@ impl Page {
             as_of: None,
             json_url: None,
             services: forms.collect(),
-            policies: Vec::from_iter(service.terms_page.clone().map(|url| link("link-terms", url))),
-            terms: service.terms.clone(),
+            policies: Vec::from_iter(terms.page().map(|url| link("link-terms", url))),
+            terms: terms.paragraphs.clone(),
         }
     }
 

@@ -45,7 +45,7 @@ pub(crate) fn respond(
             several => registrar::write_namesakes(&mut text, several),
         },
     };
-    Ok(WhoisResponse { text: text.finish(Timestamp(db.header().state_time), &context.terms), label })
+    Ok(WhoisResponse { text: text.finish(Timestamp(db.header().state_time), &context.terms.load()), label })
 }
 
 fn any(

@@ -4,6 +4,7 @@ mod drill_history;
 mod failures;
 mod lost_changes;
 pub mod node_ids;
+pub mod public_settings;
 pub mod skipped_numbers;
 mod test_clock;
 mod upgrade;

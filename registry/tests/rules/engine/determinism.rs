@@ -295,9 +295,11 @@ fn random_histories_reach_every_command() {
         guards.try_out(&view, &sample);
     }
     // These only store what they carry, so a history would add nothing.
-    for (view, sample) in
-        [crate::key_rotation::recovery_key_sample(), crate::tld::own_names::service_names_sample()]
-    {
+    for (view, sample) in [
+        crate::key_rotation::recovery_key_sample(),
+        crate::tld::own_names::service_names_sample(),
+        crate::cluster::public_settings::sample(),
+    ] {
         guards.try_out(&view, &sample);
         done.insert(sample.request.command.name().into(), 1);
     }

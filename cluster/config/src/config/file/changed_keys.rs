@@ -1,6 +1,6 @@
 //! The file as a flat list of keys, to compare it with another version or another node's, and for bug reports.
 
-use super::ClusterFile;
+use super::{ClusterFile, is_public_setting};
 use data_encoding::HEXLOWER;
 use ring::digest::{SHA256, digest};
 use std::collections::{BTreeMap, BTreeSet};
@@ -55,10 +55,18 @@ impl ClusterFile {
         values.retain(|key, _| !key.ends_with("_file"));
         // Each machine may have a resolver of its own, but all need one.
         values.entry("dns_checks.resolver".into()).and_modify(|value| *value = Value::Boolean(true));
+        hashes(values)
+    }
 
-        let hash =
-            |value: &Value| HEXLOWER.encode(&digest(&SHA256, value.to_string().as_bytes()).as_ref()[..8]);
-        values.into_iter().map(|(key, value)| (key, hash(&value))).collect()
+    /// A hash of each value that edges should share too, because clients notice a difference.
+    pub fn common_settings(&self) -> BTreeMap<String, String> {
+        let mut values = self.values();
+        values.retain(|key, _| {
+            key.starts_with("access.") || key.starts_with("limits.") || is_public_setting(key)
+        });
+        // A voter may have it from another key.
+        values.extend(self.panel_url().map(|url| ("cluster.panel_url".to_owned(), Value::from(url))));
+        hashes(values)
     }
 
     /// All keys, without the texts that could be secret or personal.
@@ -79,6 +87,14 @@ impl ClusterFile {
         flatten("", self.to_string().parse().unwrap_or_default(), &mut values);
         values
     }
+}
+
+fn hashes(values: BTreeMap<String, Value>) -> BTreeMap<String, String> {
+    values.into_iter().map(|(key, value)| (key, short_hash(&value.to_string()))).collect()
+}
+
+pub(super) fn short_hash(text: &str) -> String {
+    HEXLOWER.encode(&digest(&SHA256, text.as_bytes()).as_ref()[..8])
 }
 
 fn flatten(prefix: &str, table: Table, values: &mut BTreeMap<String, Value>) {

@@ -31,6 +31,7 @@ pub use error::ConfigError;
 
 pub use feed_sections::FeedConfig;
 pub use partitions_file::{PARTITIONS_MAX, PartitionSection, PartitionsFile};
+pub use public_settings::is_public_setting;
 pub use stripe_section::StripeConfig;
 pub use webhooks_section::WebhooksConfig;
 
