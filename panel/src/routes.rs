@@ -412,6 +412,8 @@ post("/entries/{id}/reverse", Staff(AccountCredit), billing::reverse_payment::su
         get("/usage", Staff(ClusterRead), crate::pages::reports::usage::show),
         page("/write-budget", Staff(RulesDraft), registrar::default_budget::page),
         post("/write-budget", Staff(RulesDraft), registrar::default_budget::update),
+        page("/public-settings", Staff(RulesDraft), cluster::public_settings::page),
+        post("/public-settings", Staff(RulesDraft), cluster::public_settings::update),
         get("/readiness", Staff(ClusterRead), crate::pages::doctor::show),
         get("/readiness/finding", ClusterOperate, crate::pages::doctor::show_finding),
         post("/readiness/finding", ClusterOperate, crate::pages::doctor::decide),

@@ -92,6 +92,7 @@ menu-epp = EPP-Aktivität
 menu-approvals = Freigaben
 menu-disclosure = Offenlegung
 menu-journal = Audit-Log
+menu-public-settings = Öffentliche Dienste
 menu-people = Benutzer und Rollen
 menu-messages = Nachrichten
 menu-access = EPP-Zugang

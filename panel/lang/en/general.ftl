@@ -92,6 +92,7 @@ menu-epp = EPP activity
 menu-approvals = Approvals
 menu-disclosure = Disclosure
 menu-journal = Audit log
+menu-public-settings = Public services
 menu-people = Users and roles
 menu-messages = Messages
 menu-access = EPP access

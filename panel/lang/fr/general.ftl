@@ -89,6 +89,7 @@ menu-epp = Activité EPP
 menu-approvals = Approbations
 menu-disclosure = Divulgation
 menu-journal = Journal d’audit
+menu-public-settings = Services publics
 menu-people = Utilisateurs et rôles
 menu-messages = Messages
 menu-access = Accès EPP

@@ -86,6 +86,7 @@ menu-epp = EPP-activiteit
 menu-approvals = Goedkeuringen
 menu-disclosure = Gegevensverzoeken
 menu-journal = Auditlog
+menu-public-settings = Openbare diensten
 menu-people = Gebruikers en rollen
 menu-messages = Berichten
 menu-access = EPP-toegang

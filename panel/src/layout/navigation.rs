@@ -108,7 +108,11 @@ const STAFF_MENU: &[Entry] = &[
     Entry {
         key: "settings",
         icon: "gear",
-        tabs: &[tab("people", "how-to/users.md"), tab("journal", "how-to/domains.md#look-into-the-past")],
+        tabs: &[
+            tab("people", "how-to/users.md"),
+            tab("journal", "how-to/domains.md#look-into-the-past"),
+            tab("public-settings", "how-to/public-settings.md"),
+        ],
     },
 ];
 

@@ -9,4 +9,5 @@ pub(crate) mod fleet;
 mod jobs;
 mod picture;
 mod problems;
+pub mod public_settings;
 pub mod status;
