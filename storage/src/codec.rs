@@ -28,7 +28,7 @@ pub const NEWEST: u8 = 10;
 pub const BLOCKS_SINCE: u8 = 3;
 /// 0 → the cluster's feature level, which also decides the layout of the state file. 1 → the log index from which purges
 /// remove host attributes.
-pub const LEVEL: Table<u8, u64> = Table::new(88, "level").cached();
+pub const LEVEL: Table<u8, u64> = Table::new(88, "level").cached().public();
 
 /// The most memory, in bytes, that decoding one value may take.
 pub const DECODE_LIMIT: usize = 16 << 20;

@@ -18,6 +18,14 @@ impl RawKey {
         RawKey(key::encoding::to_bytes(key))
     }
 
+    pub fn from_bytes(bytes: &[u8]) -> RawKey {
+        RawKey(bytes.to_vec())
+    }
+
+    pub fn as_bytes(&self) -> &[u8] {
+        &self.0
+    }
+
     /// # Errors
     /// `StorageError::Corrupt` if it is no `K`.
     pub fn parse<K: Key>(&self) -> Result<K, StorageError> {
@@ -42,6 +50,10 @@ impl Tx {
         Ok(self.source().look_up(table, key, LookupHint::Present, |_| Ok(()))?.is_some())
     }
 
+    pub fn get_raw(&self, table: TableMeta, key: &RawKey) -> Result<Option<Vec<u8>>, StorageError> {
+        self.source().look_up(table, key, LookupHint::Present, copy)
+    }
+
     /// The rows from a key on, in ascending order.
     pub fn raw_rows(
         &self,
@@ -59,7 +71,7 @@ impl Tx {
         key: &RawKey,
         value: Option<Vec<u8>>,
     ) -> Result<(), StorageError> {
-        let old = self.source().look_up(table, key, LookupHint::Present, copy)?;
+        let old = self.get_raw(table, key)?;
         if old == value {
             return Ok(());
         }

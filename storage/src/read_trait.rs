@@ -149,6 +149,8 @@ impl<'a> ReadSource<'a> {
         hint: LookupHint,
         f: impl FnOnce(&[u8]) -> Result<T, StorageError>,
     ) -> Result<Option<T>, StorageError> {
+        self.layers.ensure_readable(meta)?;
+
         // a batch mostly looks for rows that it is about to create
         let hint = if self.in_storage.is_some() { LookupHint::MaybeAbsent } else { hint };
         self.within(|| {
@@ -171,10 +173,13 @@ pub(crate) fn rows<'a, K: Key, T>(
     value: impl Fn(&[u8]) -> Result<T, StorageError>,
 ) -> impl Iterator<Item = Row<K, T>> {
     let catalog = source.catalog();
-    let (mut merged, mut error) = match MergedRows::new(&source, meta, bounds, direction) {
-        Ok(rows) => (Some(rows), None),
-        Err(e) => (None, Some(e)),
-    };
+    let readable = source.layers.ensure_readable(meta);
+    let is_readable = readable.is_ok();
+    let (mut merged, mut error) =
+        match readable.and_then(|()| MergedRows::new(&source, meta, bounds, direction)) {
+            Ok(rows) => (Some(rows), None),
+            Err(e) => (None, Some(e)),
+        };
 
     std::iter::from_fn(move || {
         source.within(|| {
@@ -188,8 +193,8 @@ pub(crate) fn rows<'a, K: Key, T>(
             }))
         })
     })
-    .inspect(|row| {
-        if let Err(error) = row {
+    .inspect(move |row| {
+        if is_readable && let Err(error) = row {
             catalog.report(error);
         }
     })
@@ -365,6 +370,11 @@ pub trait Read: RawRead {
     /// The defects that this process has met in any state of the store.
     fn defects(&self) -> &DefectLog {
         &self.source().catalog().defects
+    }
+
+    /// Whether the state has the [`crate::PUBLIC_MARK`].
+    fn is_public(&self) -> bool {
+        self.source().layers.is_public()
     }
 
     /// Log position, state time, id counter and digest of the state.

@@ -38,6 +38,23 @@ impl Layers {
         let flushing = self.flushing.as_ref().and_then(|frozen| frozen.rows.map(slot));
         [self.active.map(slot), flushing].into_iter().flatten()
     }
+
+    /// Nobody removes the mark, so it is enough that a layer has anything of its table.
+    pub(crate) fn is_public(&self) -> bool {
+        let Some(slot) = self.state_file.catalog.public_mark else { return false };
+        self.state_file.table(slot).is_some() || self.maps(slot).next().is_some()
+    }
+
+    /// Callers don't report this error, because nothing is wrong with the node.
+    pub(crate) fn ensure_readable(&self, table: TableMeta) -> Result<(), StorageError> {
+        if table.is_public || !self.is_public() {
+            return Ok(());
+        }
+        Err(StorageError::Misuse(format!(
+            "this node has only public data, which lacks the table {}",
+            table.name
+        )))
+    }
 }
 
 /// The state at one instant. It is cheap to take and to clone. It keeps all its data in memory, so hold it only

@@ -37,29 +37,41 @@ pub struct TableMeta {
     pub kind: TableKind,
     /// See [`Table::cached`].
     pub is_cached: bool,
+    /// See [`Table::public`].
+    pub is_public: bool,
 }
+
+impl TableMeta {
+    const fn new(id: u8, name: &'static str, kind: TableKind) -> TableMeta {
+        TableMeta { id, name, kind, is_cached: false, is_public: false }
+    }
+}
+
+/// A state with a row here is a public one. It has no rows but those of public tables, and refuses reads of the others,
+/// because their absence would look like an answer.
+pub const PUBLIC_MARK: Index<u8> = Index::new(216, "public_mark").public();
 
 macro_rules! constructors {
     () => {
         /// A table that all nodes share.
         pub const fn new(id: u8, name: &'static str) -> Self {
-            Self {
-                meta: TableMeta { id, name, kind: TableKind::Replicated, is_cached: false },
-                _t: PhantomData,
-            }
+            Self { meta: TableMeta::new(id, name, TableKind::Replicated), _t: PhantomData }
         }
 
         /// A table that is stored on this node only.
         pub const fn local(id: u8, name: &'static str) -> Self {
-            Self { meta: TableMeta { id, name, kind: TableKind::Local, is_cached: false }, _t: PhantomData }
+            Self { meta: TableMeta::new(id, name, TableKind::Local), _t: PhantomData }
         }
 
         /// A table that exists only in memory.
         pub const fn volatile(id: u8, name: &'static str) -> Self {
-            Self {
-                meta: TableMeta { id, name, kind: TableKind::Volatile, is_cached: false },
-                _t: PhantomData,
-            }
+            Self { meta: TableMeta::new(id, name, TableKind::Volatile), _t: PhantomData }
+        }
+
+        /// Lets the table be read in a state that has the [`PUBLIC_MARK`].
+        #[must_use]
+        pub const fn public(self) -> Self {
+            Self { meta: TableMeta { is_public: true, ..self.meta }, _t: PhantomData }
         }
 
         pub const fn meta(&self) -> TableMeta {
@@ -105,6 +117,8 @@ pub(crate) struct TableCatalog {
     on_error: Option<ErrorCallback>,
     /// By slot: what was computed from the whole table.
     cached: Vec<ArcSwapOption<CachedValue>>,
+    /// The slot of [`PUBLIC_MARK`], if the store has it.
+    pub(crate) public_mark: Option<usize>,
     pub(crate) defects: DefectLog,
     pub(crate) digest: DigestCheck,
 }
@@ -125,6 +139,7 @@ impl TableCatalog {
             slots: [None; 256],
             on_error: None,
             cached,
+            public_mark: tables.iter().position(|meta| *meta == PUBLIC_MARK.meta()),
             defects: DefectLog::default(),
             digest: DigestCheck::default(),
         };

@@ -4,7 +4,8 @@
 //! against it. A transaction on a [`View`] ([`View::draft`]) shows the result of a change without making it.
 
 use crate::{
-    ChangedRows, Index, Key, Read, Record, StateHeader, StorageError, Store, Table, View,
+    ChangedRows, Index, Key, Read, Record, StateHeader, StorageError, Store, Table, TrackedRow, TrackedRows,
+    View,
     cache::rows::RowCache,
     codec,
     memtable::Memtable,
@@ -25,6 +26,10 @@ pub struct Tx {
     header: StateHeader,
     writes: WriteSet,
     savepoint: Savepoint,
+    /// The replicated writes, during [`Tx::track`].
+    tracked: Option<Vec<TrackedRow>>,
+    /// How many of them are kept.
+    tracked_kept: usize,
     layers: Arc<Layers>,
     /// Empty, unless this is a batch.
     cache: RowCache,
@@ -69,6 +74,8 @@ impl Tx {
             header,
             writes: WriteSet::default(),
             savepoint,
+            tracked: None,
+            tracked_kept: 0,
             layers,
             cache: RowCache::default(),
             asserts_old_values: false,
@@ -80,6 +87,43 @@ impl Tx {
     pub fn keep(&mut self) {
         self.writes.keep();
         self.savepoint = Savepoint::of(&self.header);
+        self.tracked_kept = self.tracked.as_ref().map_or(0, Vec::len);
+    }
+
+    /// Runs `work`, and also returns the rows that it has written and not undone. It keeps before and after.
+    pub fn track<T>(&mut self, work: impl FnOnce(&mut Tx) -> T) -> (T, TrackedRows) {
+        /// Enough for most commands.
+        const ROWS: usize = 24;
+
+        let state_time = self.header.state_time;
+        self.tracked = Some(Vec::with_capacity(ROWS));
+        self.keep();
+        let result = work(self);
+        let writes = self.tracked.take().unwrap_or_default();
+        self.keep();
+        (result, TrackedRows::new(writes, state_time))
+    }
+
+    /// Shows `read` the replicated rows and the state time from before the last [`Tx::track`], which returned `tracked`.
+    /// Nothing may have been written since.
+    ///
+    /// # Errors
+    /// Those of `read`.
+    pub fn read_before<T>(
+        &mut self,
+        tracked: &TrackedRows,
+        read: impl FnOnce(&Tx) -> Result<T, StorageError>,
+    ) -> Result<T, StorageError> {
+        for row in &tracked.rows {
+            let slot = self.layers.state_file.catalog.slot(row.table)?;
+            self.writes.put(slot, RowKey::new(row.key.as_bytes()), row.old.clone());
+        }
+        let state_time = std::mem::replace(&mut self.header.state_time, tracked.state_time);
+
+        let result = read(self);
+        self.header.state_time = state_time;
+        self.writes.undo();
+        result
     }
 
     /// The rows that differ from what they were at the last [`Tx::keep`].
@@ -119,6 +163,9 @@ impl Tx {
         self.writes.undo();
         self.header.next_id = self.savepoint.next_id;
         self.header.digest = self.savepoint.digest;
+        if let Some(tracked) = &mut self.tracked {
+            tracked.truncate(self.tracked_kept);
+        }
         self.in_storage.set(false);
     }
 
@@ -243,6 +290,9 @@ impl Tx {
             let removed = old.as_deref().map_or(0, hash);
             let added = new.as_deref().map_or(0, hash);
             self.header.digest = self.header.digest.wrapping_sub(removed).wrapping_add(added);
+            if let Some(tracked) = &mut self.tracked {
+                tracked.push(TrackedRow { table: meta, key: RowKey::new(key.as_bytes()), old });
+            }
         }
 
         self.writes.put(slot, key, new);

@@ -150,6 +150,7 @@ impl View {
     pub fn key_filter<K: Key, V>(&self, table: &Table<K, V>) -> Result<KeyFilter<'_, K>, StorageError> {
         let layers = &*self.layers;
         let meta = table.meta();
+        layers.ensure_readable(meta)?;
         let slot = layers.state_file.catalog.slot(meta)?;
         let has_tombstones = layers.maps(slot).any(|map| map.has_tombstones);
         let fingerprints = layers.fingerprints.as_deref().and_then(|all| Some((&all.hasher, all.set(slot)?)));
