@@ -6,7 +6,7 @@ use bytes::Bytes;
 use parking_lot::Mutex;
 use registry::{
     Backend, DomainName, Freshness, Timestamp,
-    engine::journal::JournalKey,
+    engine::tables::TLD,
     tld::{self, Tld},
     view::{self, DroppingName},
 };
@@ -33,26 +33,29 @@ pub(crate) struct DropLists {
 struct CachedList {
     csv: Bytes,
     built: Timestamp,
-    /// The revision of the policy, on which release times depend.
-    revision: JournalKey,
+    /// The revision of the TLDs, on which release times depend.
+    revision: u64,
 }
 
 impl DropLists {
-    fn get(&self, db: &View, name: &DomainName, tld: &Tld) -> Option<Bytes> {
+    fn get(&self, db: &View, name: &DomainName) -> Option<Bytes> {
+        let revision = db.revision(TLD.meta()).ok()?;
         let cached = self.cached.lock();
         let list = cached.get(name)?;
-        let is_fresh = list.revision == tld.row && view::state_time(db) < list.built.plus_ms(CACHED_S * 1000);
+        let is_fresh =
+            list.revision == revision && view::state_time(db) < list.built.plus_ms(CACHED_S * 1000);
         is_fresh.then(|| list.csv.clone())
     }
 
     fn get_or_build(&self, db: &View, name: &DomainName) -> Result<Option<Bytes>, StorageError> {
         let Some(tld) = publishing_tld(db, name)? else { return Ok(None) };
-        if let Some(csv) = self.get(db, name, &tld) {
+        if let Some(csv) = self.get(db, name) {
             return Ok(Some(csv));
         }
 
         let csv = Bytes::from(build_csv(db, name, &tld)?);
-        let list = CachedList { csv: csv.clone(), built: view::state_time(db), revision: tld.row };
+        let revision = db.revision(TLD.meta())?;
+        let list = CachedList { csv: csv.clone(), built: view::state_time(db), revision };
         self.cached.lock().insert(name.clone(), list);
         Ok(Some(csv))
     }
@@ -107,8 +110,10 @@ pub(crate) async fn respond<B: Backend>(
 ) -> Result<Option<RdapResponse>, RdapError> {
     let response = |csv: Bytes| RdapResponse::complete("text/csv; charset=utf-8; header=present", csv);
     let db = backend.view(Freshness::Local).await?;
-    let Some(tld) = publishing_tld(&db, name)? else { return Ok(None) };
-    if let Some(csv) = service.drop_lists.get(&db, name, &tld) {
+    if publishing_tld(&db, name)?.is_none() {
+        return Ok(None);
+    }
+    if let Some(csv) = service.drop_lists.get(&db, name) {
         return Ok(Some(response(csv)));
     }
     drop(db);

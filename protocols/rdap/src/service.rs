@@ -5,7 +5,10 @@ use std::sync::Arc;
 
 use arc_swap::{ArcSwap, Guard};
 use net::{Metrics, ResponseMetrics, Service};
-use registry::{DomainName, engine::tables::REGISTRAR, view::ViewCache};
+use registry::{
+    DomainName,
+    view::{REGISTRAR_TABLES, ViewCache},
+};
 use storage::RevisionCache;
 
 use crate::{
@@ -113,7 +116,7 @@ impl RdapService {
         let own_preambles = ArcSwap::new(terms.preambles(&base_url, false));
 
         let answers = metrics.responses(Service::Rdap, METRIC_LABELS);
-        let registrars = RevisionCache::new(&[REGISTRAR.meta()], REGISTRARS);
+        let registrars = RevisionCache::new(REGISTRAR_TABLES, REGISTRARS);
         let cache = ViewCache::default();
         Ok(RdapService {
             base_url,

@@ -26,7 +26,7 @@ pub enum DiscloseItem {
     Email,
 }
 
-/// The part of a contact that is public. Nodes without keys know nothing else of it.
+/// The part of a contact that may become public, and so is not sealed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PublicContact {
     pub postal: Vec<PublicPostal>,
@@ -76,6 +76,17 @@ impl PublicContact {
             visible.disclose = Some(Disclose { show: true, items: added });
         }
         visible
+    }
+
+    /// Adds what the same contact shows in another TLD or role.
+    pub(crate) fn merge(&mut self, other: &PublicContact) {
+        for item in other.disclose.iter().flat_map(|disclose| &disclose.items) {
+            self.copy_item(*item, other);
+            let own = self.disclose.get_or_insert_with(|| Disclose { show: true, items: Vec::new() });
+            if !own.items.contains(item) {
+                own.items.push(*item);
+            }
+        }
     }
 
     /// Leaves out an empty organization and empty phone extensions, which earlier versions stored.

@@ -3,12 +3,17 @@
 use super::{Domain, DomainStage, HostAttribute, lifecycle::days};
 use crate::{
     HostId, domain,
-    engine::{refusal::RuleError, rule::RuleContext},
+    engine::{event::BillableService, refusal::RuleError, rule::RuleContext},
     host,
     poll::message::{OperatorAction, PollMessage},
     registrar,
     tld::{Policy, Tld},
-    types::{dnssec::Ds, domain_name::DomainName, epp_status::Status, time::Timestamp},
+    types::{
+        dnssec::Ds,
+        domain_name::DomainName,
+        epp_status::{Status, Statuses},
+        time::Timestamp,
+    },
     verification,
 };
 use serde::{Deserialize, Serialize};
@@ -52,6 +57,102 @@ pub struct Delegation<'d> {
     pub ds: &'d [Ds],
 }
 
+/// What the statuses show of a [`DomainStage`]. The order is replicated: append only.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+enum VisibleStage {
+    Registered,
+    PendingCreate,
+    Redemption,
+    PendingRestore,
+    PendingDelete,
+}
+
+impl VisibleStage {
+    fn of(stage: &DomainStage) -> VisibleStage {
+        match stage {
+            DomainStage::Active | DomainStage::Expired { .. } | DomainStage::OnHold { .. } => {
+                VisibleStage::Registered
+            }
+            DomainStage::PendingCreate(_) => VisibleStage::PendingCreate,
+            DomainStage::Redemption { .. } => VisibleStage::Redemption,
+            DomainStage::PendingRestore { .. } => VisibleStage::PendingRestore,
+            DomainStage::PendingDelete { .. } => VisibleStage::PendingDelete,
+        }
+    }
+
+    /// Only the stages of a deleted domain have a status of RFC 3915.
+    fn rgp_status(self) -> Option<&'static str> {
+        match self {
+            VisibleStage::Registered | VisibleStage::PendingCreate => None,
+            VisibleStage::Redemption => Some("redemptionPeriod"),
+            VisibleStage::PendingRestore => Some("pendingRestore"),
+            VisibleStage::PendingDelete => Some("pendingDelete"),
+        }
+    }
+}
+
+/// All that decides a domain's statuses, apart from the time. It has no reasons, so it is public.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StatusFacts {
+    /// The stored statuses that are shown.
+    stored: Statuses,
+    stage: VisibleStage,
+    is_pending_transfer: bool,
+    /// Whether it has a `serverHold` that is not stored.
+    is_on_hold: bool,
+    has_name_servers: bool,
+}
+
+impl StatusFacts {
+    /// Adds the `serverHold` of an expiry or a suspension.
+    pub(crate) fn put_on_hold(&mut self) {
+        self.is_on_hold = !self.stored.has(Status::ServerHold);
+    }
+
+    /// The statuses of RFC 5731; never empty. `is_locked`: whether its TLD does not allow transfers yet.
+    fn names(self, is_locked: bool) -> Vec<&'static str> {
+        let shows_lock =
+            is_locked && !self.is_pending_transfer && !self.stored.has(Status::ServerTransferProhibited);
+        let computed = [
+            (self.stage == VisibleStage::PendingCreate, "pendingCreate"),
+            (self.stage.rgp_status().is_some(), "pendingDelete"),
+            (self.is_pending_transfer, "pendingTransfer"),
+            (shows_lock, "serverTransferProhibited"),
+            (self.is_on_hold, "serverHold"),
+            (!self.has_name_servers, "inactive"),
+        ];
+        let computed = computed.into_iter().filter(|(applies, _)| *applies).map(|(_, word)| word);
+        let words: Vec<_> = self.stored.iter().map(Status::as_str).chain(computed).collect();
+        if words.is_empty() { vec!["ok"] } else { words }
+    }
+
+    /// The statuses of RFC 5731, then those of RFC 3915, each once: both define `pendingDelete`.
+    pub(crate) fn all_names(
+        self,
+        is_locked: bool,
+        open_graces: impl Iterator<Item = BillableService>,
+    ) -> Vec<&'static str> {
+        let mut words = self.names(is_locked);
+        let rgp_start = words.len();
+        for word in open_graces.map(BillableService::grace_status).chain(self.stage.rgp_status()) {
+            if !words.contains(&word) {
+                words.push(word);
+            }
+        }
+        words[rgp_start..].sort_unstable();
+        words
+    }
+}
+
+impl Policy {
+    /// When the TLD starts to allow transfers of a domain with these dates.
+    pub(crate) fn transfer_lock_end(&self, created: Timestamp, transferred: Option<Timestamp>) -> Timestamp {
+        let after_create = created.plus_ms(days(self.lock_after_create_days));
+        let wait = days(self.lock_after_transfer_days);
+        transferred.map_or(after_create, |transferred| after_create.max(transferred.plus_ms(wait)))
+    }
+}
+
 impl Domain {
     /// `None`: the domain is not in the zone. A verification case may also suspend it ([`verification::is_suspended`]).
     pub fn delegation(&self) -> Option<Delegation<'_>> {
@@ -71,31 +172,33 @@ impl Domain {
 
     /// When its TLD starts to allow transfers.
     pub fn locked_until(&self, policy: &Policy) -> Timestamp {
-        let created = self.created.plus_ms(days(policy.lock_after_create_days));
-        let wait = days(policy.lock_after_transfer_days);
-        self.transferred.map_or(created, |transferred| created.max(transferred.plus_ms(wait)))
+        policy.transfer_lock_end(self.created, self.transferred)
+    }
+
+    /// `is_suspended`: whether a verification case suspends it.
+    pub(crate) fn status_facts(&self, is_suspended: bool) -> StatusFacts {
+        let mut stored = self.statuses;
+        if self.stage.is_deleted() {
+            // RFC 5731 section 2.3 forbids pendingDelete beside a prohibition of deletes
+            stored = stored.iter().filter(|status| status.prohibits_delete()).fold(stored, Statuses::without);
+        }
+
+        let mut facts = StatusFacts {
+            stored,
+            stage: VisibleStage::of(&self.stage),
+            is_pending_transfer: self.pending_transfer().is_some(),
+            is_on_hold: false,
+            has_name_servers: self.has_name_servers(),
+        };
+        if is_suspended || matches!(self.stage, DomainStage::OnHold { .. }) {
+            facts.put_on_hold();
+        }
+        facts
     }
 
     /// The statuses of RFC 5731 at an instant; never empty. `is_suspended`: whether a verification case suspends it.
     pub fn status_names(&self, policy: &Policy, at: Timestamp, is_suspended: bool) -> Vec<&'static str> {
-        let has = |status| self.statuses.has(status);
-        let deleted = self.stage.is_deleted();
-        let pending = self.pending_transfer().is_some();
-        let locked = !pending && !has(Status::ServerTransferProhibited) && self.is_locked(policy, at);
-        let on_hold = is_suspended || matches!(self.stage, DomainStage::OnHold { .. });
-        let computed = [
-            (self.pending_create().is_some(), "pendingCreate"),
-            (deleted, "pendingDelete"),
-            (pending, "pendingTransfer"),
-            (locked, "serverTransferProhibited"),
-            (on_hold && !has(Status::ServerHold), "serverHold"),
-            (!self.has_name_servers(), "inactive"),
-        ];
-        // RFC 5731 section 2.3 forbids pendingDelete beside a prohibition of deletes
-        let stored = self.statuses.iter().filter(|status| !(deleted && status.prohibits_delete()));
-        let computed = computed.into_iter().filter(|(applies, _)| *applies).map(|(_, word)| word);
-        let words: Vec<_> = stored.map(Status::as_str).chain(computed).collect();
-        if words.is_empty() { vec!["ok"] } else { words }
+        self.status_facts(is_suspended).names(self.is_locked(policy, at))
     }
 
     /// The statuses of RFC 3915 at an instant, each once.
@@ -105,9 +208,11 @@ impl Domain {
             | DomainStage::Expired { .. }
             | DomainStage::OnHold { .. }
             | DomainStage::PendingCreate(_) => None,
-            DomainStage::Redemption { until, .. } => Some(("redemptionPeriod", until)),
-            DomainStage::PendingRestore { until, .. } => Some(("pendingRestore", until)),
-            DomainStage::PendingDelete { until, .. } => Some(("pendingDelete", until)),
+            DomainStage::Redemption { until, .. }
+            | DomainStage::PendingRestore { until, .. }
+            | DomainStage::PendingDelete { until, .. } => {
+                VisibleStage::of(&self.stage).rgp_status().map(|word| (word, until))
+            }
         };
         let graces = self.open_graces(at).map(|grace| (grace.status_name(), grace.until));
         let mut all: Vec<_> =

@@ -20,6 +20,7 @@ use crate::{
         scheduler::{self, OverdueResult, TaskTarget},
     },
     mail::change_notices,
+    public::EntryChanges,
     registrar,
 };
 use std::{
@@ -65,16 +66,46 @@ pub fn is_inside_rule() -> bool {
 /// # Errors
 /// After a storage error the node must stop, and nothing of the batch is published.
 pub fn apply_batch(store: &Store, steps: &[CommittedEntry]) -> Result<Vec<Option<Outcome>>, StorageError> {
+    apply_each(store, steps, apply_step)
+}
+
+/// What [`apply_batch_deriving`] returns: one item for each entry.
+#[derive(Debug, Default)]
+pub struct DerivedBatch {
+    pub outcomes: Vec<Option<Outcome>>,
+    pub changes: Vec<EntryChanges>,
+}
+
+/// Like [`apply_batch`], and also derives the public rows that each entry has changed. They don't depend on the batches.
+///
+/// # Errors
+/// As [`apply_batch`].
+pub fn apply_batch_deriving(store: &Store, steps: &[CommittedEntry]) -> Result<DerivedBatch, StorageError> {
+    let mut changes = Vec::with_capacity(steps.len());
+    let outcomes = apply_each(store, steps, |tx, step| {
+        let (outcome, tracked) = tx.track(|tx| apply_step(tx, step));
+        let outcome = outcome?;
+        changes.push(EntryChanges::derive(tx, &tracked, step.entry.as_ref().map(|entry| entry.at))?);
+        Ok(outcome)
+    })?;
+    Ok(DerivedBatch { outcomes, changes })
+}
+
+fn apply_step(tx: &mut Tx, step: &CommittedEntry) -> Result<Option<Outcome>, StorageError> {
+    step.entry.as_ref().map(|entry| apply(tx, step.index, entry)).transpose()
+}
+
+fn apply_each(
+    store: &Store,
+    steps: &[CommittedEntry],
+    mut apply_one: impl FnMut(&mut Tx, &CommittedEntry) -> Result<Option<Outcome>, StorageError>,
+) -> Result<Vec<Option<Outcome>>, StorageError> {
     let Some(last) = steps.last() else { return Ok(Vec::new()) };
     let mut batch = store.begin();
 
     let mut outcomes = Vec::with_capacity(steps.len());
     for step in steps {
-        let outcome = match &step.entry {
-            Some(entry) => Some(apply(&mut batch, step.index, entry)?),
-            None => None,
-        };
-        outcomes.push(outcome);
+        outcomes.push(apply_one(&mut batch, step)?);
     }
 
     // No outcome depends on when expired ones are deleted, so one search serves the whole batch.

@@ -303,10 +303,19 @@ impl Standalone {
 
     /// Applies one entry unchanged.
     pub fn run_entry(&self, entry: StampedRequest) -> Result<Outcome, StorageError> {
+        self.run_entry_with(entry, apply::apply_batch)
+    }
+
+    /// The same with another function in place of [`apply::apply_batch`].
+    pub fn run_entry_with(
+        &self,
+        entry: StampedRequest,
+        apply_batch: impl FnOnce(&Store, &[CommittedEntry]) -> Result<Vec<Option<Outcome>>, StorageError>,
+    ) -> Result<Outcome, StorageError> {
         let _guard = self.apply_lock.lock();
         let index = self.store.view().header().index + 1;
         let steps = [CommittedEntry { index, meta: Arc::from([].as_slice()), entry: Some(entry) }];
-        let mut outcomes = apply::apply_batch(&self.store, &steps)?;
+        let mut outcomes = apply_batch(&self.store, &steps)?;
         if self.store.should_freeze() {
             self.store.freeze();
             self.store.flush(Some(index))?;

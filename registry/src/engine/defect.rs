@@ -100,6 +100,9 @@ pub fn recent(db: &impl Read) -> Vec<Defect> {
 
 /// Reports the tasks that are postponed. For a node that has just started, or got its state from another.
 pub fn recall(db: &impl Read) -> Result<(), StorageError> {
+    if db.is_public() {
+        return Ok(());
+    }
     for object in scheduler::postponed(db)? {
         report(db, TASK, &object, &"its task has failed, and is tried again every day");
     }

@@ -475,6 +475,10 @@ pub fn rebuild(store: &Store) -> Result<usize, StorageError> {
     /// A row takes several times more memory in a transaction than after it.
     const BATCH_MAX: usize = 10_000;
 
+    if store.view().is_public() {
+        return Ok(0);
+    }
+
     let header = store.view().header().clone();
     let tail = tail(&store.view())?;
     for outcomes in tail.chunks(BATCH_MAX) {

@@ -1,7 +1,7 @@
 //! What each table links to, and what it is derived from. `data check` tests these statements, and `data repair` makes
 //! them true again. A store has only the tables of this list, so none can go without a declaration.
 //!
-//! `reveals` says what an edge can read of the table: see [`Exposure`].
+//! `reveals` says what a backup shows of the table: see [`Exposure`].
 //!
 //! `integrity/declaration.rs` explains each statement. The order of the tables is that of snapshots.
 
@@ -33,9 +33,12 @@ use crate::{
 use storage::{Read, TableMeta};
 
 macro_rules! declare {
-    ($($table:ident reveals $exposure:ident: $($statement:ident($($argument:expr),*)).+;)*) => {
+    (
+        [$($of_edges:ident)*]
+        $($table:ident reveals $exposure:ident: $($statement:ident($($argument:expr),*)).+;)*
+    ) => {
         /// All tables, for [`storage::Store::open`].
-        pub const ALL: &[TableMeta] = &[$($table.meta()),*];
+        pub const ALL: &[TableMeta] = &[$($table.meta(),)* $($of_edges.meta(),)*];
 
         /// What can be read of each table without keys.
         pub const EXPOSURES: &[(TableMeta, Exposure)] = &[$(($table.meta(), Exposure::$exposure)),*];
@@ -58,6 +61,12 @@ fn list<T>(keys: impl IntoIterator<Item = T>) -> Vec<T> {
 }
 
 declare! {
+    // Only edges have rows in these. Their digest is compared with a new derivation, so they need no checks.
+    [
+        PUBLIC_MARK PUBLIC_DOMAIN PUBLIC_HOST PUBLIC_REGISTRAR PUBLIC_CONTACT PUBLIC_CONTACT_LINK PUBLIC_CONTACT_ROID
+        PUBLIC_CASE PUBLIC_DROP PUBLIC_APPLICATION PUBLIC_LEFTOVER PUBLIC_JOURNAL
+    ]
+
     REPOSITORY reveals Policies: none();
     BRANDING reveals Policies: none();
     PUBLIC_SETTINGS reveals Policies: none();

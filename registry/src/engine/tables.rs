@@ -1,6 +1,7 @@
 //! Every table and index of the registry, one line each. `docs/reference/tables.md` describes the files.
 //!
-//! The numbers and the names in quotes are part of the file format, and are never reused.
+//! The numbers and the names in quotes are part of the file format, and are never reused. An edge can read the tables
+//! that are `public`, and [`crate::public`] decides which rows it has of them.
 
 use crate::{
     ContactId, DisclosureId, HostId, RegistrarId, TldId,
@@ -37,6 +38,7 @@ use crate::{
     },
     poll::queue::PollQueue,
     privacy::former_data::{FormerVersion, VersionKey},
+    public,
     registrar::{BulkMove, Registrar},
     reports,
     repository::{Repository, public_settings::PublicSettings},
@@ -44,31 +46,34 @@ use crate::{
         LabelEntry, LabelHistoryKey, ListChange, ListEntry, ListPart, PolicyDraft, Tld, branding::Branding,
     },
     types::{domain_name::DomainName, svtrid::SvTrid, time::Month},
-    verification::{AttestationRevocation, SuspensionLimit, VerificationCase, yearly_statistics::CountKey},
+    verification::{
+        AttestationRevocation, CaseScope, Claims, SuspensionLimit, VerificationCase,
+        yearly_statistics::CountKey,
+    },
     zone::{CdsRequest, DnsProvider, DomainFindings, PublishedZone, ScanProgress, ZoneDiff, ZoneNode},
 };
 use storage::{Index, Table, TableMeta};
 
 /// Policy of the repository; the only key is 0.
-pub const REPOSITORY: Table<u8, Repository> = Table::new(1, "repository");
+pub const REPOSITORY: Table<u8, Repository> = Table::new(1, "repository").public();
 /// The only key is 0.
-pub const BRANDING: Table<u8, Branding> = Table::new(99, "branding");
+pub const BRANDING: Table<u8, Branding> = Table::new(99, "branding").public();
 /// The only key is 0.
-pub const PUBLIC_SETTINGS: Table<u8, PublicSettings> = Table::new(248, "public_settings");
-pub const TLD: Table<DomainName, Tld> = Table::new(2, "tld");
+pub const PUBLIC_SETTINGS: Table<u8, PublicSettings> = Table::new(248, "public_settings").public();
+pub const TLD: Table<DomainName, Tld> = Table::new(2, "tld").public();
 /// Reserved and blocked labels: (TLD number, label).
-pub const LABEL_ENTRY: Table<(TldId, String), LabelEntry> = Table::new(3, "mark");
+pub const LABEL_ENTRY: Table<(TldId, String), LabelEntry> = Table::new(3, "mark").public();
 /// The host names of the registry's own services, and their suffixes.
-pub const SERVICE_NAME: Index<DomainName> = Index::new(237, "service_name");
+pub const SERVICE_NAME: Index<DomainName> = Index::new(237, "service_name").public();
 /// What the lists said about a label before each change.
 pub const FORMER_LABEL_ENTRY: Table<LabelHistoryKey, ListEntry> = Table::new(96, "former_mark");
 /// Long changes to the lists that are not written yet, by number.
-pub const LIST_CHANGE: Table<u64, ListChange> = Table::new(97, "list_change");
+pub const LIST_CHANGE: Table<u64, ListChange> = Table::new(97, "list_change").public();
 /// (change, last label) → a part of its entries.
 pub const LIST_PART: Table<(u64, String), ListPart> = Table::new(98, "list_part");
 pub const REGISTRAR: Table<RegistrarId, Registrar> = Table::new(4, "registrar").cached();
 /// Folded clID → registrar.
-pub const REGISTRAR_HANDLE: Table<String, RegistrarId> = Table::new(5, "registrar_handle");
+pub const REGISTRAR_HANDLE: Table<String, RegistrarId> = Table::new(5, "registrar_handle").public();
 pub const DOMAIN: Table<DomainName, Domain> = Table::new(6, "domain");
 /// (sponsor, name)
 pub const DOMAIN_SPONSOR: Index<(RegistrarId, DomainName)> = Index::new(7, "domain_sponsor");
@@ -81,16 +86,16 @@ pub const COPY_QUEUE: Index<DomainName> = Index::new(76, "copy_queue");
 /// (contact, domain): makes a contact `linked`.
 pub const DOMAIN_CONTACT: Index<(ContactId, DomainName)> = Index::new(8, "domain_contact");
 /// (host, domain): makes a host `linked`.
-pub const DOMAIN_HOST: Index<(HostId, DomainName)> = Index::new(9, "domain_host");
+pub const DOMAIN_HOST: Index<(HostId, DomainName)> = Index::new(9, "domain_host").public();
 /// (host attribute with its labels from the right, domain): the attributes below another registrable name.
 pub const ATTRIBUTE_LINK: Index<(String, DomainName)> = Index::new(205, "attribute_link");
 /// 0 → how far the search for those attributes is, while it runs.
 pub const ATTRIBUTE_SCAN: Table<u8, crate::domain::AttributeScan> = Table::new(206, "attribute_scan");
 /// (TLD, label or index label) → its release, while its drop fee lasts.
 pub const RELEASED_LABEL: Table<(DomainName, String), crate::domain::ReleasedLabel> =
-    Table::new(209, "released_label");
+    Table::new(209, "released_label").public();
 pub const HOST: Table<HostId, Host> = Table::new(10, "host").cached();
-pub const HOST_NAME: Table<DomainName, HostId> = Table::new(11, "host_name").cached();
+pub const HOST_NAME: Table<DomainName, HostId> = Table::new(11, "host_name").cached().public();
 /// (superordinate domain, host)
 pub const HOST_SUPERORDINATE: Index<(DomainName, HostId)> = Index::new(12, "host_superordinate");
 pub const CONTACT: Table<ContactId, Contact> = Table::new(13, "contact").cached();
@@ -117,9 +122,9 @@ pub const IDEMPOTENCY_HEAD: Table<u8, u64> = Table::new(146, "idempotency_head")
 /// Registrar → how many messages wait and where they begin, so that a poll need not count or search them.
 pub const POLL_QUEUE: Table<RegistrarId, PollQueue> = Table::new(20, "poll_queue");
 /// IANA id → registrar.
-pub const REGISTRAR_IANA: Table<u32, RegistrarId> = Table::new(21, "registrar_iana");
+pub const REGISTRAR_IANA: Table<u32, RegistrarId> = Table::new(21, "registrar_iana").public();
 /// (folded name, registrar): names need not be unique.
-pub const REGISTRAR_NAME: Index<(String, RegistrarId)> = Index::new(22, "registrar_name");
+pub const REGISTRAR_NAME: Index<(String, RegistrarId)> = Index::new(22, "registrar_name").public();
 /// Suspended registrars. Checked for every command of a registrar, and read by every node.
 pub const REGISTRAR_SUSPENDED: Index<RegistrarId> = Index::new(23, "registrar_suspended");
 /// API tokens by registrar and number.
@@ -138,7 +143,7 @@ pub const KEY_EPOCH: Table<u32, KeyEpoch> = Table::new(24, "key_epoch").cached()
 pub const RECOVERY_KEY: Table<u32, crate::crypto::recovery_key::RecoveryKey> =
     Table::new(250, "recovery_key");
 /// Nodes that were allocated or removed, by number. Rows stay for ever.
-pub const NODE: Table<u64, Node> = Table::new(25, "node");
+pub const NODE: Table<u64, Node> = Table::new(25, "node").public();
 /// Domain → the report of its last restore, sealed.
 pub const RESTORE_REPORT: Table<DomainName, Sealed> = Table::new(26, "restore_report");
 /// (kind, owner) → a sealed value of another table's row.
@@ -365,15 +370,15 @@ pub const REGISTRANT_MESSAGE: Table<u64, crate::mail::registrant_message::Stored
     Table::new(161, "registrant_message");
 
 /// SHA-256 of an IDN table's file → the compiled table.
-pub const IDN_TABLE: Table<[u8; 32], IdnTable> = Table::new(135, "idn_table");
+pub const IDN_TABLE: Table<[u8; 32], IdnTable> = Table::new(135, "idn_table").public();
 /// The same → the file.
-pub const IDN_SOURCE: Table<[u8; 32], IdnSource> = Table::new(136, "idn_source");
+pub const IDN_SOURCE: Table<[u8; 32], IdnSource> = Table::new(136, "idn_source").public();
 /// TLD → its IDN tables in force, and the progress of a change.
-pub const IDN_STATE: Table<TldId, IdnState> = Table::new(137, "idn_state");
+pub const IDN_STATE: Table<TldId, IdnState> = Table::new(137, "idn_state").public();
 /// (TLD, A-label) → its IDN table and its index label.
-pub const IDN_LABEL: Table<(TldId, String), IdnLabel> = Table::new(138, "idn_label");
+pub const IDN_LABEL: Table<(TldId, String), IdnLabel> = Table::new(138, "idn_label").public();
 /// (TLD, index label) → the A-labels that have it.
-pub const VARIANT_SET: Table<(TldId, String), VariantSet> = Table::new(139, "variant_set");
+pub const VARIANT_SET: Table<(TldId, String), VariantSet> = Table::new(139, "variant_set").public();
 /// (deadline in ms, domain): creates that wait for a decision.
 pub const PENDING_CREATE: Index<(i64, DomainName)> = Index::new(140, "pending_create");
 /// Applications for names, by id. Decided ones stay.
@@ -449,8 +454,36 @@ pub const BULK_RUNNING: Index<(RegistrarId, u64)> = Index::new(183, "bulk_runnin
 /// (job, the item's number from 0) → what became of it.
 pub const BULK_RESULT: Table<(u64, u64), crate::bulk::BulkResult> = Table::new(184, "bulk_result");
 
+// Only edges have rows in the following tables.
+
+pub const PUBLIC_MARK: Index<u8> = storage::PUBLIC_MARK;
+pub const PUBLIC_DOMAIN: Table<DomainName, public::DomainRow> = Table::new(217, "public_domain").public();
+pub const PUBLIC_HOST: Table<HostId, public::HostRow> = Table::new(218, "public_host").public();
+pub const PUBLIC_REGISTRAR: Table<RegistrarId, public::RegistrarRow> =
+    Table::new(219, "public_registrar").public();
+/// (contact with many links, what a TLD publishes of its registrants) → how domains show it.
+pub const PUBLIC_CONTACT: Table<(ContactId, Claims), public::ContactRow> =
+    Table::new(220, "public_contact").public();
+/// (contact with few links, a domain that shows its name)
+pub const PUBLIC_CONTACT_LINK: Index<(ContactId, DomainName)> =
+    Index::new(221, "public_contact_link").public();
+/// Imported ROID in upper case → a contact whose name a domain shows.
+pub const PUBLIC_CONTACT_ROID: Table<String, ContactId> = Table::new(222, "public_contact_roid").public();
+/// (contact with many links, TLD) → which of its domains a verification case suspends.
+pub const PUBLIC_CASE: Table<(ContactId, DomainName), CaseScope> = Table::new(223, "public_case").public();
+/// (TLD with a drop list, deleted domain) → its release.
+pub const PUBLIC_DROP: Table<(DomainName, DomainName), public::DropRow> =
+    Table::new(224, "public_drop").public();
+/// (TLD, index label) with an undecided application whose phase has ended.
+pub const PUBLIC_APPLICATION: Index<(TldId, String)> = Index::new(225, "public_application").public();
+/// Names that an old purge has left with dependents.
+pub const PUBLIC_LEFTOVER: Index<DomainName> = Index::new(226, "public_leftover").public();
+/// 0 → the key and the time of the journal's last row.
+pub const PUBLIC_JOURNAL: Table<u8, public::LastJournalRow> = Table::new(227, "public_journal").public();
+
 /// Tables in which most lookups find nothing: DAS does millions per second, and every create does some.
-pub const FINGERPRINTED: &[TableMeta] = &[DOMAIN.meta(), LABEL_ENTRY.meta(), TLD.meta(), VARIANT_SET.meta()];
+pub const FINGERPRINTED: &[TableMeta] =
+    &[DOMAIN.meta(), LABEL_ENTRY.meta(), TLD.meta(), VARIANT_SET.meta(), PUBLIC_DOMAIN.meta()];
 /// The same for tables that only creates search. They get the memory that DAS leaves.
 pub const FINGERPRINTED_IF_ROOM: &[TableMeta] =
     &[COUNTED_OBJECT.meta(), ZONE_NODE.meta(), IDEMPOTENCY_KEY.meta()];

@@ -98,6 +98,11 @@ pub(crate) fn note_earlier_purges(ctx: &mut RuleContext<'_>) -> Result<(), Stora
     Ok(())
 }
 
+/// Whether [`has_leftover_dependents`] can hold for any name.
+pub(crate) fn may_have_leftovers(db: &impl Read) -> Result<bool, StorageError> {
+    Ok(*db.cached(LEVEL.meta(), |db| db.has(&LEVEL, &COMPLETE_PURGES_SINCE))?)
+}
+
 /// Whether the next registrant of a free name might control domains that a purge before feature level 6 left with it.
 /// Later purges don't count, or anybody could reserve a dropped name by naming a server below it.
 pub(crate) fn has_leftover_dependents(db: &impl Read, name: &DomainName) -> Result<bool, StorageError> {

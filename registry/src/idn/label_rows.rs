@@ -2,7 +2,7 @@
 
 use super::{IdnState, IdnTableRef, is_a_label, u_label};
 use crate::{
-    DomainName, TldId,
+    DomainId, DomainName, Timestamp, TldId,
     engine::{
         rule::RuleContext,
         tables::{DOMAIN, IDN_LABEL, LABEL_ENTRY, TLD, VARIANT_SET},
@@ -123,12 +123,22 @@ pub fn registered_variants(
     tld: &Tld,
     name: &DomainName,
 ) -> Result<Vec<DomainName>, StorageError> {
+    variants_by_age(db, tld, name, |variant| Ok(db.get(&DOMAIN, variant)?.map(|it| (it.created, it.id))))
+}
+
+/// The same for a caller that finds the domains. `creation` returns when one was created, and its id.
+pub(crate) fn variants_by_age(
+    db: &impl Read,
+    tld: &Tld,
+    name: &DomainName,
+    creation: impl Fn(&DomainName) -> Result<Option<(Timestamp, DomainId)>, StorageError>,
+) -> Result<Vec<DomainName>, StorageError> {
     let mut found = Vec::new();
     for label in variant_labels(db, tld, name.label())? {
         if let Some(variant) = name.parent().and_then(|parent| parent.child(&label))
-            && let Some(domain) = db.get(&DOMAIN, &variant)?
+            && let Some((created, id)) = creation(&variant)?
         {
-            found.push((domain.created, domain.id, variant));
+            found.push((created, id, variant));
         }
     }
     found.sort_unstable();

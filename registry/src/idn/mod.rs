@@ -19,7 +19,7 @@ mod whole_label_rules;
 pub use char_set::CharSet;
 pub use idna2008::{IdnaError, IdnaProperties};
 pub use label_rows::{IdnLabel, VariantSet, original_name, registered_variants, table_of};
-pub(crate) use label_rows::{index_label, sync_label, variant_labels};
+pub(crate) use label_rows::{index_label, sync_label, variant_labels, variants_by_age};
 pub use reindex::{IdnState, is_reindexing, published_tables};
 pub(crate) use reindex::{change_tables, next_task, remove_tld, run_task};
 pub use stored_tables::{

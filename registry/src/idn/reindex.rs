@@ -59,6 +59,12 @@ impl IdnState {
         self.change.as_ref().map(|change| table_set(db, &change.tables)).transpose()
     }
 
+    /// Without the progress of a change, which names labels of the lists.
+    pub(crate) fn into_public(self) -> IdnState {
+        let IdnState { active, retired, change: _ } = self;
+        IdnState { active, retired, change: None }
+    }
+
     fn switch(&mut self, tables: Vec<IdnTableRef>) {
         let mut retired = std::mem::replace(&mut self.active, tables);
         retired.append(&mut self.retired);

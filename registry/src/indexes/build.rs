@@ -76,6 +76,11 @@ impl BuildProgress {
         SOURCES.get(usize::from(self.tables)).copied()
     }
 
+    /// See [`has_objects`].
+    pub(crate) fn has_objects(&self) -> bool {
+        self.table().is_none_or(|table| table == JOURNAL.meta())
+    }
+
     pub(super) fn is_clearing(&self) -> bool {
         self.clearing.is_some()
     }
@@ -98,7 +103,7 @@ pub fn progress(db: &impl Read) -> Result<Option<BuildProgress>, StorageError> {
 
 /// Whether the indexes of objects are complete: all but those of the journal.
 pub fn has_objects(db: &impl Read) -> Result<bool, StorageError> {
-    Ok(progress(db)?.is_some_and(|progress| progress.table().is_none_or(|table| table == JOURNAL.meta())))
+    Ok(progress(db)?.is_some_and(|progress| progress.has_objects()))
 }
 
 /// Whether all indexes are complete, including the history by registrar and the sums of the ledger.

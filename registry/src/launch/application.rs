@@ -286,13 +286,43 @@ pub fn contenders(db: &impl Read, name: &DomainName) -> Result<Vec<Application>,
 }
 
 fn contenders_in(db: &impl Read, tld: &Tld, name: &DomainName) -> Result<Vec<Application>, StorageError> {
+    let Some(label) = contended_label(db, tld, name)? else { return Ok(Vec::new()) };
+    ids_with_label(db, tld.id, label).map(|id| load_indexed(db, id?)).collect()
+}
+
+/// The index label of the applications for a name. `None` if the TLD can have none.
+pub(crate) fn contended_label(
+    db: &impl Read,
+    tld: &Tld,
+    name: &DomainName,
+) -> Result<Option<String>, StorageError> {
     // A policy keeps such a phase, and its IDN tables, until all applications are decided.
     if !tld.policy.phases.iter().any(LaunchPhase::takes_applications) {
-        return Ok(Vec::new());
+        return Ok(None);
     }
-    let label = index_label(db, tld, name)?;
-    let keys = db.keys(&APPLICATION_LABEL, (tld.id, label.clone(), 0)..=(tld.id, label, u64::MAX));
-    keys.map(|key| load_indexed(db, key?.2)).collect()
+    index_label(db, tld, name).map(Some)
+}
+
+fn ids_with_label(
+    db: &impl Read,
+    tld: TldId,
+    label: String,
+) -> impl Iterator<Item = Result<u64, StorageError>> {
+    db.keys(&APPLICATION_LABEL, (tld, label.clone(), 0)..=(tld, label, u64::MAX)).map(|key| Ok(key?.2))
+}
+
+/// Whether an index label has an undecided application whose phase is over at the state time. Only then may the public
+/// learn of it.
+pub(crate) fn awaits_decision(db: &impl Read, tld: &Tld, label: String) -> Result<bool, StorageError> {
+    let at = Timestamp(db.header().state_time);
+    for id in ids_with_label(db, tld.id, label) {
+        if let Some(application) = by_id(db, id?)?
+            && application.running_phase(db, &tld.policy, at)?.is_none()
+        {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
 /// Checks that no application for a name or its variants has an overdue task.

@@ -25,7 +25,9 @@ pub use application::{
     APPLICATIONS_MAX, Application, ApplicationRef, ApplicationStatus, all, awaiting_staff, by_id, contenders,
     has_undecided, undecided,
 };
-pub(crate) use application::{ensure_current, ensure_not_applied_for, is_linked, linking, submit};
+pub(crate) use application::{
+    awaits_decision, contended_label, ensure_current, ensure_not_applied_for, is_linked, linking, submit,
+};
 pub use auction::{AuctionAllocate, WinningBid};
 pub use claims::{ACCEPTANCE_HOURS_MAX, ClaimsNotice, NoticeError, claim_key, trademark_key};
 pub use delete::ApplicationDelete;

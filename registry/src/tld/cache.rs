@@ -81,7 +81,7 @@ impl TldCache {
         self.all.get(name.as_str().as_bytes()).map(|cached| &cached.tld)
     }
 
-    pub(super) fn by_id(&self, id: TldId) -> Option<&Arc<Tld>> {
+    pub(crate) fn by_id(&self, id: TldId) -> Option<&Arc<Tld>> {
         self.all.values().map(|cached| &cached.tld).find(|tld| tld.id == id)
     }
 

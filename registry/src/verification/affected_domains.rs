@@ -216,8 +216,13 @@ pub fn is_suspended(
     policy: &Policy,
 ) -> Result<bool, StorageError> {
     let Some(case) = case_of(db, name, domain, policy)? else { return Ok(false) };
-    Ok(case.suspends(domain)
-        && !matches!(domain.stage, DomainStage::Redemption { .. } | DomainStage::PendingDelete { .. }))
+    Ok(case.suspends(domain) && can_be_suspended(domain, policy))
+}
+
+/// Whether a case of its registrant matters for [`is_suspended`].
+pub(crate) fn can_be_suspended(domain: &Domain, policy: &Policy) -> bool {
+    !policy.verify.is_empty()
+        && !matches!(domain.stage, DomainStage::Redemption { .. } | DomainStage::PendingDelete { .. })
 }
 
 /// The open case that concerns a name which is not deleted.

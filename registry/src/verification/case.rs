@@ -85,6 +85,28 @@ pub struct VerificationCase {
 
 impl Record for VerificationCase {}
 
+/// What decides which names of its registrant a case concerns and suspends.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CaseScope {
+    number: u64,
+    all: bool,
+    is_suspended: bool,
+}
+
+impl Record for CaseScope {}
+
+impl CaseScope {
+    fn affects(self, status: Option<VerificationStatus>) -> bool {
+        self.all || matches!(status, Some(VerificationStatus::Requested { case, .. }) if case == self.number)
+    }
+
+    pub(crate) fn suspends(self, status: Option<VerificationStatus>) -> bool {
+        let awaits_first_verification =
+            status == Some(VerificationStatus::Requested { case: self.number, outside: true });
+        awaits_first_verification || self.is_suspended && self.affects(status)
+    }
+}
+
 /// The periods of the policy when the case was opened. Later ones are for later cases.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Periods {
@@ -183,19 +205,18 @@ impl VerificationCase {
         self.review.is_some() || self.is_throttled
     }
 
+    pub(crate) fn scope(&self) -> CaseScope {
+        CaseScope { number: self.number, all: self.all, is_suspended: self.is_suspended() }
+    }
+
     /// Whether the case concerns a name of its registrant.
     pub fn affects(&self, domain: &Domain) -> bool {
-        self.all
-            || matches!(domain.verification, Some(VerificationStatus::Requested { case, .. }) if case == self.number)
+        self.scope().affects(domain.verification)
     }
 
     /// Whether it keeps a name of its registrant out of the zone.
     pub fn suspends(&self, domain: &Domain) -> bool {
-        let awaits_first_verification = matches!(
-            domain.verification,
-            Some(VerificationStatus::Requested { case, outside: true }) if case == self.number
-        );
-        awaits_first_verification || self.is_suspended() && self.affects(domain)
+        self.scope().suspends(domain.verification)
     }
 
     /// Its next scheduled task.

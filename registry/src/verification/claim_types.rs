@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, fmt};
+use storage::{Key, StorageError};
 use words::words;
 
 words! {
@@ -29,8 +30,18 @@ impl Claim {
 pub struct ParseClaimError(String);
 
 /// Some of the four claims.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Claims(u8);
+
+impl Key for Claims {
+    fn encode(&self, out: &mut Vec<u8>) {
+        self.0.encode(out);
+    }
+
+    fn decode(bytes: &mut &[u8]) -> Result<Claims, StorageError> {
+        u8::decode(bytes).map(Claims)
+    }
+}
 
 impl Claims {
     pub const NONE: Claims = Claims(0);
@@ -38,6 +49,10 @@ impl Claims {
 
     pub const fn only(claim: Claim) -> Claims {
         Claims(claim.bit())
+    }
+
+    pub(crate) const fn bits(self) -> u8 {
+        self.0
     }
 
     pub const fn is_empty(self) -> bool {

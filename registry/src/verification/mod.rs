@@ -24,11 +24,13 @@ mod triggers;
 mod unsent_mail;
 pub mod yearly_statistics;
 
+pub(crate) use affected_domains::{can_be_suspended, ensure_current, overdue, preview_suspension};
 pub use affected_domains::{case_affecting, is_suspended};
-pub(crate) use affected_domains::{ensure_current, overdue, preview_suspension};
 pub use apply_results::{LinkResponse, MailBounced, RegistrantResponse, VerificationReview};
 pub(crate) use apply_results::{attest, close_verified, resend_request, revise};
-pub use case::{CaseEvent, CaseReason, CaseTransition, VerificationCase, VerificationStatus, cases_of};
+pub use case::{
+    CaseEvent, CaseReason, CaseScope, CaseTransition, VerificationCase, VerificationStatus, cases_of,
+};
 pub(crate) use case::{next, remove_all, stored_cases_of};
 pub use claim_types::{Claim, Claims, RegistrantKind};
 pub use evidence::{Evidence, VerificationMethod, VerifiedClaim, Verifier};

@@ -6,19 +6,23 @@ use super::{
     public_registrar::{self, PublicRegistrar},
 };
 use crate::{
-    ContactId, DomainName, HostId, RegistrarId, RuleError, Timestamp,
+    ContactId, DomainName, HostId, RegistrarId, RuleError, Timestamp, TldId,
     engine::{
         record_with_history::change_chain::{self, ObjectVersion},
-        scheduler,
-        tables::{CONTACT, CONTACT_ROID, DUE, DUE_HEAD, HOST, POLL_QUEUE, REGISTRAR, REPOSITORY, TLD},
+        tables::{
+            APPLICATION_LABEL, CONTACT, CONTACT_ROID, HOST, LIST_CHANGE, POLL_QUEUE, PUBLIC_APPLICATION,
+            PUBLIC_CONTACT, PUBLIC_HOST, PUBLIC_REGISTRAR, REGISTRAR, REPOSITORY, SERVICE_NAME, TLD,
+        },
     },
     poll::queue,
+    public,
     registrar::{self, Registrar},
     repository::{self, Repository},
-    tld::{Policy, Tld, TldCache},
+    tld::{self, Policy, Tld, TldCache},
+    verification::Claims,
 };
-use std::sync::Arc;
-use storage::{RevisionCache, SharedRowCache, StorageError, View};
+use std::{collections::BTreeSet, sync::Arc};
+use storage::{Read, RevisionCache, SharedRowCache, StorageError, TableMeta, View};
 
 /// How many TLDs are cached with their earlier policies, and how many of those.
 const TLDS: usize = 64;
@@ -28,6 +32,9 @@ const REGISTRARS: usize = 1024;
 /// How many hosts and contacts are cached. Each takes about 700 bytes.
 const HOSTS: usize = 8192;
 const CONTACTS: usize = 32_768;
+
+/// The tables that a [`PublicRegistrar`] comes from: one at a voter, the other at an edge.
+pub const REGISTRAR_TABLES: &[TableMeta] = &[REGISTRAR.meta(), PUBLIC_REGISTRAR.meta()];
 
 /// The key in a cache that has only one value.
 const ONLY_KEY: u64 = 0;
@@ -48,10 +55,10 @@ pub struct ViewCache {
 /// What every batch of DAS queries needs. It is one entry, because a batch often has only one query.
 pub(super) struct DasInputs {
     pub(super) tlds: Arc<TldCache>,
-    /// Whether there are overdue tasks at the view's state time, perhaps a purge.
-    pub(super) is_due: bool,
-    /// The TLDs with undecided applications.
-    pub(super) applied_tlds: Vec<crate::TldId>,
+    /// The TLDs whose table of labels doesn't tell all: they have applications, or a change that is being written.
+    pub(super) unsettled_tlds: Vec<TldId>,
+    /// The registrable names that the registry's services use.
+    pub(super) service_domains: BTreeSet<Vec<u8>>,
 }
 
 /// Policies, newest first, each with the instant at which it began.
@@ -73,11 +80,20 @@ impl Default for ViewCache {
         ViewCache {
             tlds: RevisionCache::new(&[TLD.meta()], 1),
             repository: RevisionCache::new(&[REPOSITORY.meta()], 1),
-            registrars: RevisionCache::new(&[REGISTRAR.meta()], REGISTRARS),
+            registrars: RevisionCache::new(REGISTRAR_TABLES, REGISTRARS),
             access: RevisionCache::new(&[REGISTRAR.meta()], REGISTRARS),
             poll_head: RevisionCache::new(&[POLL_QUEUE.meta()], REGISTRARS),
             policies: RevisionCache::new(&[TLD.meta()], TLDS),
-            das: RevisionCache::new(&[TLD.meta(), DUE.meta(), DUE_HEAD.meta()], 1),
+            das: RevisionCache::new(
+                &[
+                    TLD.meta(),
+                    LIST_CHANGE.meta(),
+                    APPLICATION_LABEL.meta(),
+                    PUBLIC_APPLICATION.meta(),
+                    SERVICE_NAME.meta(),
+                ],
+                1,
+            ),
             name_servers: SharedRowCache::new(&[REPOSITORY.meta()], HOSTS),
             contacts: SharedRowCache::new(&[REPOSITORY.meta(), CONTACT_ROID.meta()], CONTACTS),
         }
@@ -96,22 +112,27 @@ impl ViewCache {
     }
 
     pub(super) fn das(&self, view: &View) -> Result<Arc<DasInputs>, StorageError> {
-        // The time is the key, because a task can become overdue while no table changes.
-        let at = super::state_time(view);
-        self.das.get(view, at.0.cast_unsigned(), || self.load_das(view, at))
+        self.das.get(view, ONLY_KEY, || self.load_das(view))
     }
 
-    fn load_das(&self, view: &View, at: Timestamp) -> Result<DasInputs, StorageError> {
+    fn load_das(&self, view: &View) -> Result<DasInputs, StorageError> {
         let tlds = self.tlds(view)?;
-        let mut applied_tlds = Vec::new();
+        let mut unsettled_tlds = Vec::new();
         for (_, tld) in tlds.names() {
-            if tld.policy.has_launch() && crate::launch::has_undecided(view, tld.id)? {
-                applied_tlds.push(tld.id);
+            let has_applications = tld.policy.has_launch() && public::has_applications(view, tld.id)?;
+            if has_applications || tld::pending_change(view, tld.id)?.is_some() {
+                unsettled_tlds.push(tld.id);
             }
         }
 
-        let is_due = scheduler::is_due(view, at)?;
-        Ok(DasInputs { tlds, is_due, applied_tlds })
+        let mut service_domains = BTreeSet::new();
+        for name in view.keys(&SERVICE_NAME, ..) {
+            let name = name?.as_str().as_bytes().to_vec();
+            if tlds.registrable(&name).is_some() {
+                service_domains.insert(name);
+            }
+        }
+        Ok(DasInputs { tlds, unsettled_tlds, service_domains })
     }
 
     /// The policies that a TLD has had, at most the newest 200.
@@ -139,14 +160,21 @@ impl ViewCache {
         self.registrars.get(view, id.0, || public_registrar::by_id(view, id))
     }
 
-    /// What every TLD may show of a contact. `load` runs if that is not cached, or outdated.
+    /// A contact in a TLD that publishes these claims. `load` runs if that is not cached, or outdated.
     pub(super) fn contact(
         &self,
         view: &View,
         id: ContactId,
+        claims: Claims,
         load: impl FnOnce() -> Result<PublicDomainContact, StorageError>,
     ) -> Result<Arc<PublicDomainContact>, StorageError> {
-        self.contacts.get(view, &CONTACT, &id, id.0, load)
+        // There are 16 sets of claims. An odd factor lets contacts without any use all slots.
+        let number = id.0.wrapping_mul(17).wrapping_add(claims.bits().into());
+        if view.is_public() {
+            self.contacts.get(view, &PUBLIC_CONTACT, &(id, claims), number, load)
+        } else {
+            self.contacts.get(view, &CONTACT, &id, number, load)
+        }
     }
 
     /// A host as a domain's name server. `load` runs if it is not cached, or outdated.
@@ -156,7 +184,11 @@ impl ViewCache {
         id: HostId,
         load: impl FnOnce() -> Result<NameServerView, StorageError>,
     ) -> Result<Arc<NameServerView>, StorageError> {
-        self.name_servers.get(view, &HOST, &id, id.0, load)
+        if view.is_public() {
+            self.name_servers.get(view, &PUBLIC_HOST, &id, id.0, load)
+        } else {
+            self.name_servers.get(view, &HOST, &id, id.0, load)
+        }
     }
 
     /// A registrar's record, against which its sessions are checked.

@@ -3,7 +3,7 @@
 //! A page begins at a name, not at a row number, so every page costs the same. One request examines a limited part of
 //! the state. So it may end before the page is full, and says where to continue.
 
-use super::{ViewCache, public_domain::statuses};
+use super::{ViewCache, state_time};
 use crate::{
     ContactId, DomainName, HostId, ObjectId, Refusal, RegistrarId, RuleError, Timestamp, contact,
     domain::{Domain, DomainStage, find_effective},
@@ -13,7 +13,7 @@ use crate::{
         tables::{DOMAIN, DOMAIN_CONTACT, DOMAIN_HOST, DOMAIN_SPONSOR, DUE},
     },
     host, indexes, registrar,
-    tld::{self, HostModel, NameLocation},
+    tld::{self, HostModel, NameLocation, Policy},
     types::{epp_status::Status, idn},
     verification,
 };
@@ -523,4 +523,16 @@ fn has_part(name: &DomainName, part: &str) -> bool {
         return name.as_str().contains(part);
     }
     idn::to_unicode(name).is_some_and(|unicode| format!("^{unicode}").contains(part))
+}
+
+/// The statuses of RFC 5731 and RFC 3915.
+fn statuses(
+    db: &View,
+    name: &DomainName,
+    domain: &Domain,
+    policy: &Policy,
+) -> Result<Vec<&'static str>, StorageError> {
+    let at = state_time(db);
+    let facts = domain.status_facts(verification::is_suspended(db, name, domain, policy)?);
+    Ok(facts.all_names(domain.is_locked(policy, at), domain.open_graces(at).map(|grace| grace.service)))
 }

@@ -1,7 +1,7 @@
-//! What the public may see. All privacy decisions for WHOIS, RDAP and DAS are made here. There are also lists and
-//! look-ups for the control panel, which never reads a table itself.
+//! The answers of WHOIS, RDAP and DAS. They come from [`crate::public`] rows alone, so an edge and a voter give the same.
+//! An overdue task shows in them once the leader has run it.
 //!
-//! Everything here can be read without keys, so edge nodes can answer queries.
+//! There are also lists and look-ups for the control panel, which never reads a table itself.
 
 mod cache;
 mod contested_names;
@@ -22,14 +22,14 @@ pub mod roid_search;
 mod row_lookups;
 mod search_pattern;
 
-pub use cache::{PollHead, ViewCache};
+pub use cache::{PollHead, REGISTRAR_TABLES, ViewCache};
 pub use contested_names::may_be_contested;
 pub use das_availability::{DasLookup, DasStatus, das};
 pub use domain_search::{
     DOMAINS_MAX, DomainFilter, DomainItem, DomainPage, MatchingNames, UNVERIFIED, count_domains, count_up_to,
     domains, domains_by_expiry,
 };
-pub use drop_list::{DROP_LIST_MAX, DroppingName, drop_list};
+pub use drop_list::{DROP_LIST_MAX, DroppingName, drop_fee, drop_list};
 pub use encoded_form::EncodedForm;
 pub use expiry_counts::expiries_by_week;
 pub use freeze_expiries::freeze_expiries;

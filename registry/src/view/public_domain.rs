@@ -1,18 +1,22 @@
 //! The public data of a domain. Of its contacts, it has only what they disclose.
 
-use super::{EncodedForm, cache::ViewCache, public_registrar::PublicRegistrar};
+use super::{EncodedForm, cache::ViewCache, public_registrar::PublicRegistrar, state_time};
 use crate::{
-    ContactId, DomainName, HostId, RuleError, Timestamp,
-    contact::{self, Contact, ContactRole, DiscloseItem, PublicContact},
-    domain::{self, Domain, HostAttribute, find_effective},
+    DomainName, HostId, RuleError, Timestamp,
+    contact::{ContactRole, DiscloseItem, PublicContact},
+    domain::HostAttribute,
     engine::defect,
-    host, idn,
-    tld::{DnssecInterface, Policy, RegistrableRef},
-    types::dnssec::{DnsKey, Ds},
-    verification::{self, Claim},
+    idn,
+    public::{self, ContactFields, ContactLink, DomainRow},
+    tld::{DnssecInterface, RegistrableRef},
+    types::{
+        dnssec::{DnsKey, Ds},
+        roid,
+    },
+    verification::Claims,
 };
-use std::{collections::BTreeSet, net::IpAddr, sync::Arc};
-use storage::{Read, StorageError, View};
+use std::{net::IpAddr, sync::Arc};
+use storage::{StorageError, View};
 
 /// The public data of a domain.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -56,6 +60,16 @@ pub struct PublicDomainContact {
 }
 
 impl PublicDomainContact {
+    /// `suffix` is the repository's, for the ROID.
+    pub(super) fn of(ContactFields { identity, public }: ContactFields, suffix: &str) -> PublicDomainContact {
+        PublicDomainContact {
+            roid: identity.as_ref().map(|it| roid::imported_or(it.roid.as_deref(), 'C', it.id, suffix)),
+            is_queryable: identity.is_some_and(|it| it.is_queryable),
+            public,
+            encoded: EncodedForm::default(),
+        }
+    }
+
     /// Whether an element is disclosed. If it is, but has no value, the contact has no such element.
     pub fn shows(&self, item: DiscloseItem) -> bool {
         self.public.disclose.as_ref().is_some_and(|d| d.show && d.items.contains(&item))
@@ -85,26 +99,31 @@ pub fn domain(db: &View, cache: &ViewCache, name: &DomainName) -> Result<Option<
     let Some(RegistrableRef { tld, .. }) = tlds.registrable(name.as_str().as_bytes()) else {
         return Ok(None);
     };
-    let Some(domain) = find_effective(db, name)? else { return Ok(None) };
     let policy = &tld.policy;
+    let Some(domain) = public::domain(db, name, policy)? else { return Ok(None) };
 
     let repository = cache.repository(db)?;
-    let statuses = statuses(db, name, &domain, policy)?;
+    let statuses = domain.statuses(tld, state_time(db));
     let registrar = cache.registrar(db, domain.sponsor)?;
 
     let linked = LinkedObjects { db, cache, name, suffix: &repository.roid_suffix };
-    let registrant = match domain.registrant {
-        Some(id) => linked.contact(id, &policy.publish)?,
-        None => None,
-    };
-    let contacts = linked.contacts(&domain)?;
+    let mut registrant = None;
+    let mut contacts = Vec::new();
+    for (role, link) in domain.contacts() {
+        match role {
+            None => registrant = linked.contact(link, Claims::from(&policy.publish))?,
+            // What a TLD publishes of legal persons applies to the registrant alone.
+            Some(role) => contacts.extend(linked.contact(link, Claims::NONE)?.map(|contact| (role, contact))),
+        }
+    }
     let name_servers = linked.name_servers(&domain)?;
 
     // Only IDN tables define variants, so other TLDs are spared the read.
-    let variants = if policy.idn.is_empty() { Vec::new() } else { idn::registered_variants(db, tld, name)? };
+    let variants =
+        if policy.idn.is_empty() { Vec::new() } else { public::registered_variants(db, tld, name)? };
     let idn_table = idn::table_of(db, tld, name.label())?.map(|table| table.tag().to_owned());
 
-    let roid = domain::roid(&domain, tld);
+    let roid = roid::of_domain(domain.id, domain.roid.as_deref(), &tld.roid_suffix);
     let keys = if policy.dnssec == DnssecInterface::Key { domain.keys } else { Vec::new() };
     Ok(Some(PublicDomain {
         name: name.clone(),
@@ -116,8 +135,8 @@ pub fn domain(db: &View, cache: &ViewCache, name: &DomainName) -> Result<Option<
         updated: domain.updated,
         transferred: domain.transferred,
         expiry: domain.expiry,
+        has_contact_form: policy.contact_form && registrant.is_some(),
         registrant,
-        has_contact_form: policy.contact_form && domain.registrant.is_some(),
         contacts,
         name_servers,
         ds: domain.ds,
@@ -125,25 +144,6 @@ pub fn domain(db: &View, cache: &ViewCache, name: &DomainName) -> Result<Option<
         variants,
         idn_table,
     }))
-}
-
-/// The statuses of RFC 5731 and RFC 3915, each once: both define `pendingDelete`.
-pub(super) fn statuses(
-    db: &View,
-    name: &DomainName,
-    domain: &Domain,
-    policy: &Policy,
-) -> Result<Vec<&'static str>, StorageError> {
-    let at = Timestamp(db.header().state_time);
-    let is_suspended = verification::is_suspended(db, name, domain, policy)?;
-
-    let mut words = domain.status_names(policy, at, is_suspended);
-    for status in domain.rgp_statuses(at) {
-        if !words.contains(&status.name) {
-            words.push(status.name);
-        }
-    }
-    Ok(words)
 }
 
 /// Reads the contacts and hosts of one domain. One that is missing is reported as a defect, and left out.
@@ -157,43 +157,24 @@ struct LinkedObjects<'a> {
 }
 
 impl LinkedObjects<'_> {
-    fn contacts(
-        &self,
-        domain: &Domain,
-    ) -> Result<Vec<(ContactRole, Arc<PublicDomainContact>)>, StorageError> {
-        // A TLD's extra claims apply to the registrant alone, and not to these contacts.
-        let no_extra_claims = BTreeSet::new();
-
-        let mut all = Vec::with_capacity(domain.contacts.len());
-        for (role, id) in &domain.contacts {
-            if let Some(contact) = self.contact(*id, &no_extra_claims)? {
-                all.push((*role, contact));
-            }
-        }
-        Ok(all)
-    }
-
-    /// Returns what a contact discloses. If it is a legal entity, the TLD also publishes its `extra_claims`.
+    /// `claims`: what the TLD publishes of it, if it is a legal person.
     fn contact(
         &self,
-        id: ContactId,
-        extra_claims: &BTreeSet<Claim>,
+        link: &ContactLink,
+        claims: Claims,
     ) -> Result<Option<Arc<PublicDomainContact>>, StorageError> {
-        let load = || {
-            let contact = contact::load_linked(self.db, id)?;
-            view_of(self.db, self.suffix, id, &contact, extra_claims)
-        };
-
-        // All TLDs and roles share the cache, so a contact with one TLD's extra claims must stay out of it.
-        let found = if extra_claims.is_empty() {
-            self.cache.contact(self.db, id, load)
-        } else {
-            load().map(Arc::new)
-        };
-        defect::contain(self.db, defect::READ, self.name, found)
+        let show = |fields: ContactFields| PublicDomainContact::of(fields, self.suffix);
+        match link {
+            ContactLink::Inline(fields) => Ok(Some(Arc::new(show(fields.clone())))),
+            ContactLink::Shared(id) => {
+                let load = || public::shared_contact(self.db, *id, claims).map(show);
+                let found = self.cache.contact(self.db, *id, claims, load);
+                defect::contain(self.db, defect::READ, self.name, found)
+            }
+        }
     }
 
-    fn name_servers(&self, domain: &Domain) -> Result<Vec<Arc<NameServerView>>, StorageError> {
+    fn name_servers(&self, domain: &DomainRow) -> Result<Vec<Arc<NameServerView>>, StorageError> {
         let mut all = Vec::with_capacity(domain.hosts.len() + domain.attributes.len());
         for id in &domain.hosts {
             let load = || name_server(self.db, self.suffix, *id);
@@ -216,30 +197,8 @@ impl LinkedObjects<'_> {
     }
 }
 
-/// Returns what the public may see of a contact, in a TLD that also publishes the `extra_claims` of legal entities.
-pub(super) fn view_of(
-    db: &impl Read,
-    suffix: &str,
-    id: ContactId,
-    contact: &Contact,
-    extra_claims: &BTreeSet<Claim>,
-) -> Result<PublicDomainContact, StorageError> {
-    let public = contact.public.in_tld(extra_claims).without_blanks();
-    let encoded = EncodedForm::default();
-
-    // The ROID would show which domains belong to the same unnamed contact.
-    let is_named = public.postal.iter().any(|postal| postal.name.is_some() || postal.org.is_some());
-    if !is_named {
-        return Ok(PublicDomainContact { roid: None, is_queryable: false, public, encoded });
-    }
-
-    let is_queryable = contact::is_found_by_roid(db, id, contact)?;
-    let roid = contact::roid_with_suffix(id, contact, suffix);
-    Ok(PublicDomainContact { roid: Some(roid), is_queryable, public, encoded })
-}
-
-fn name_server(db: &impl Read, suffix: &str, id: HostId) -> Result<NameServerView, StorageError> {
-    let host = host::load_linked(db, id)?;
+fn name_server(db: &View, suffix: &str, id: HostId) -> Result<NameServerView, StorageError> {
+    let host = public::name_server(db, id)?;
 
     // The host is always `linked`, because this domain uses it.
     let is_linked = true;
@@ -247,7 +206,7 @@ fn name_server(db: &impl Read, suffix: &str, id: HostId) -> Result<NameServerVie
     let statuses = host.statuses.words(is_pending_transfer, is_linked);
 
     Ok(NameServerView {
-        object: Some(HostObject { roid: host::roid_with_suffix(id, &host, suffix), statuses }),
+        object: Some(HostObject { roid: roid::imported_or(host.roid.as_deref(), 'H', id, suffix), statuses }),
         name: host.name,
         addresses: host.addresses,
         encoded: EncodedForm::default(),

@@ -2,14 +2,14 @@
 
 use super::public_registrar::{self, PublicRegistrar};
 use crate::{
-    DomainName, RuleError, Timestamp,
-    host::{
-        self,
-        info::{find_effective, is_linked},
-    },
+    DomainName, ObjectId, RuleError, Timestamp,
+    engine::tables::{DOMAIN_HOST, HOST_NAME},
+    public::{self, HostRow},
+    repository,
+    types::roid,
 };
 use std::net::IpAddr;
-use storage::View;
+use storage::{Read, View};
 
 /// All data of a host object is public.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -25,15 +25,18 @@ pub struct PublicHost {
 
 /// A host by name.
 pub fn host(db: &View, name: &DomainName) -> Result<Option<PublicHost>, RuleError> {
-    let Some((id, host)) = find_effective(db, name)? else { return Ok(None) };
+    let Some(id) = db.get(&HOST_NAME, name)? else { return Ok(None) };
+    let Some(HostRow { server, sponsor, statuses, created, updated }) = public::host(db, id)? else {
+        return Ok(None);
+    };
+    let is_linked = db.keys(&DOMAIN_HOST, id.name_keys()).next().transpose()?.is_some();
     Ok(Some(PublicHost {
-        roid: host::roid(db, id, &host)?,
-        statuses: crate::restriction::with_cover(db, id.0, Some(host.sponsor), host.statuses)?
-            .words(false, is_linked(db, id)?),
-        registrar: public_registrar::by_id(db, host.sponsor)?,
-        name: host.name,
-        addresses: host.addresses,
-        created: host.created,
-        updated: host.updated,
+        roid: roid::imported_or(server.roid.as_deref(), 'H', id, &repository::load(db)?.roid_suffix),
+        statuses: statuses.words(false, is_linked),
+        registrar: public_registrar::by_id(db, sponsor)?,
+        name: server.name,
+        addresses: server.addresses,
+        created,
+        updated,
     }))
 }

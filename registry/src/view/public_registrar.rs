@@ -2,7 +2,8 @@
 
 use crate::{
     RegistrarId, Timestamp,
-    registrar::{self, Registrar, RegistrarProfile},
+    public::{self, RegistrarRow},
+    registrar::{self, RegistrarProfile},
 };
 use storage::{Read, StorageError};
 
@@ -18,7 +19,7 @@ pub struct PublicRegistrar {
 }
 
 impl PublicRegistrar {
-    fn of(id: RegistrarId, registrar: Registrar) -> PublicRegistrar {
+    fn of(id: RegistrarId, registrar: RegistrarRow) -> PublicRegistrar {
         // Links must be valid URLs. The other values have no limits in WHOIS and RDAP.
         let mut profile = registrar.profile;
         for link in [&mut profile.url, &mut profile.rdap_url] {
@@ -41,19 +42,26 @@ impl PublicRegistrar {
 
 /// The registrar with a clID or IANA id, or all registrars with this full name.
 pub fn registrars(db: &impl Read, text: &str) -> Result<Vec<PublicRegistrar>, StorageError> {
-    Ok(registrar::search(db, text)?.into_iter().map(|(id, r)| PublicRegistrar::of(id, r)).collect())
+    let mut found = Vec::new();
+    for id in registrar::search(db, text)? {
+        found.extend(public::registrar(db, id)?.map(|row| PublicRegistrar::of(id, row)));
+    }
+    Ok(found)
 }
 
 /// The registrars that are not suspended, by name.
 pub fn active_registrars(db: &impl Read) -> Result<Vec<PublicRegistrar>, StorageError> {
-    let active = registrar::all(db)?.into_iter().filter(|(_, registrar)| registrar.suspended.is_none());
-    let mut all: Vec<_> = active.map(|(id, registrar)| PublicRegistrar::of(id, registrar)).collect();
+    let mut all = Vec::new();
+    for id in public::registrar_ids(db, RegistrarId::NONE)? {
+        let active = public::registrar(db, id)?.filter(|row| !row.is_suspended);
+        all.extend(active.map(|row| PublicRegistrar::of(id, row)));
+    }
     all.sort_by_cached_key(|registrar| registrar.profile.name.to_lowercase());
     Ok(all)
 }
 
 pub(super) fn by_id(db: &impl Read, id: RegistrarId) -> Result<PublicRegistrar, StorageError> {
-    if let Some(found) = registrar::by_id(db, id)? {
+    if let Some(found) = public::registrar(db, id)? {
         return Ok(PublicRegistrar::of(id, found));
     }
     let handle = registrar::placeholder(db, id)?;

@@ -9,11 +9,15 @@ use super::{
 };
 use crate::{
     ContactId, DomainName, HostId, RegistrarId, RuleError,
-    engine::tables::{CONTACT, DOMAIN, DOMAIN_HOST, HOST, HOST_NAME, REGISTRAR},
+    engine::{
+        defect,
+        tables::{DOMAIN_HOST, HOST_NAME},
+    },
+    public,
     tld::{HostModel, NameLocation, Policy, TldCache},
 };
 use serde::{Deserialize, Serialize};
-use std::{net::IpAddr, sync::Arc};
+use std::{net::IpAddr, ops::Bound, sync::Arc};
 use storage::{Read, View};
 
 /// How many results a page has at most.
@@ -148,7 +152,8 @@ impl Run<'_> {
     ) -> Next {
         let db = self.db;
         let prefix = pattern.map_or("", Pattern::name_prefix);
-        for name in db.row_keys(&DOMAIN, DomainName::prefix_bound(prefix.max(from.domain.as_str()))..) {
+        let start = DomainName::prefix_bound(prefix.max(from.domain.as_str()));
+        for name in public::domain_names(db, Bound::Included(start)) {
             let name = name?;
             if !name.as_str().starts_with(prefix) {
                 break;
@@ -187,7 +192,8 @@ impl Run<'_> {
                 NameServerFilter::Name(pattern) => self.matches(pattern, &name),
                 NameServerFilter::Address(address) => {
                     self.cost += READ_COST;
-                    db.get(&HOST, &id)?.is_some_and(|host| host.addresses.contains(address))
+                    let server = defect::contain(db, defect::READ, &name, public::name_server(db, id))?;
+                    server.is_some_and(|server| server.addresses.contains(address))
                 }
             };
             if is_match && let Some(next) = visit(self, (&name, id))? {
@@ -244,10 +250,11 @@ impl Run<'_> {
     /// Examines the registrars, then the contacts.
     fn entities(&mut self, from: &SearchPosition, is_match: impl Fn(&SearchResult) -> bool) -> Next {
         let db = self.db;
-        for id in
-            db.row_keys(&REGISTRAR, RegistrarId(from.registrar)..).take_while(|_| from.contact.is_none())
-        {
-            let id = id?;
+        let registrars = match from.contact {
+            None => public::registrar_ids(db, RegistrarId(from.registrar))?,
+            Some(_) => Vec::new(),
+        };
+        for id in registrars {
             if self.is_full() {
                 return Ok(Some(SearchPosition { registrar: id.0, ..SearchPosition::default() }));
             }
@@ -256,15 +263,16 @@ impl Run<'_> {
                 .extend(Some(SearchResult::Registrar(self.cache.registrar(db, id)?)).filter(&is_match));
         }
 
-        for row in db.range(&CONTACT, ContactId(from.contact.unwrap_or(0))..) {
-            let (id, contact) = row?;
+        for candidate in public::entity_candidates(db, ContactId(from.contact.unwrap_or(0))) {
+            let candidate = candidate?;
+            let id = candidate.id;
             if self.is_full() {
                 return Ok(Some(SearchPosition { contact: Some(id.0), ..SearchPosition::default() }));
             }
             self.cost += READ_COST;
             // The cost doesn't depend on the pattern, so the end of a page says nothing about hidden names.
-            if contact.public.disclose.is_some() || contact.public.legal.is_some() {
-                let (found, reads) = entity_in(db, self.cache, id, &contact, |policy| self.allows(policy))?;
+            if candidate.may_be_named {
+                let (found, reads) = entity_in(db, self.cache, id, |policy| self.allows(policy))?;
                 self.cost += (reads + 1) * READ_COST;
                 self.results
                     .extend(found.map(|found| SearchResult::Contact(Box::new(found))).filter(&is_match));

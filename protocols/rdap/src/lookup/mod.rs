@@ -275,7 +275,7 @@ impl<'a, B> Lookup<'a, B> {
         let now = view::state_time(db);
         if status == DasStatus::Free
             && let NameLocation::Registrable { tld, .. } = service.cache.tlds(db)?.locate(&name)
-            && let Some(fee) = registry::domain::drop_fee(db, &tld, &name, now)?
+            && let Some(fee) = view::drop_fee(db, &tld, &name)?
         {
             self.page.cards.push(drop_fee_card::card(texts, &fee, now));
         }

@@ -38,7 +38,14 @@ impl GracePeriod {
 
     /// The status name in RFC 3915.
     pub fn status_name(&self) -> &'static str {
-        match self.service {
+        self.service.grace_status()
+    }
+}
+
+impl BillableService {
+    /// The status of RFC 3915 in the grace period after it.
+    pub(crate) fn grace_status(self) -> &'static str {
+        match self {
             BillableService::Create => "addPeriod",
             BillableService::AutoRenew => "autoRenewPeriod",
             BillableService::Transfer => "transferPeriod",

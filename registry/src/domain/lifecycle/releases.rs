@@ -39,8 +39,8 @@ impl ReleasedLabel {
     }
 }
 
-/// The steps of the drop fee that a create at `at` pays; `None` if it pays none. For rules, which have run the overdue
-/// tasks of the name and its variants.
+/// The steps of the drop fee that a create at `at` pays; `None` if it pays none. Only the purges that have run
+/// count.
 pub(crate) fn stored_drop_fee(
     db: &impl Read,
     tld: &Tld,
@@ -90,7 +90,12 @@ pub(crate) fn drop_fee_at_release(
 }
 
 /// The steps of a name with this time of release, if a create at `at` pays one of them.
-fn drop_fee_from(tld: &Tld, name: &DomainName, released: Timestamp, at: Timestamp) -> Option<EarlyAccess> {
+pub(crate) fn drop_fee_from(
+    tld: &Tld,
+    name: &DomainName,
+    released: Timestamp,
+    at: Timestamp,
+) -> Option<EarlyAccess> {
     let steps = tld.policy.drop_fee.as_ref()?.starting_at(released);
     // Applications don't race, and their price is agreed in advance.
     let is_application = tld.policy.phase_for(name.label(), at).is_some_and(LaunchPhase::takes_applications);
@@ -176,7 +181,7 @@ pub(super) fn record(ctx: &mut RuleContext<'_>, name: &DomainName, domain: &Doma
 }
 
 /// A delete in the add grace period starts none, or a registrar could put the fee on any free name at no cost.
-fn starts_steps(tld: &Tld, domain: &Domain, purge: Timestamp) -> bool {
+pub(crate) fn starts_steps(tld: &Tld, domain: &Domain, purge: Timestamp) -> bool {
     !domain.is_new(tld, purge) && !domain.safeguards.is_create_refunded
 }
 

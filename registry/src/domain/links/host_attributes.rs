@@ -30,7 +30,7 @@ fn key(server: &DomainName, user: &DomainName) -> Key {
     (reversed(server.as_str()) + ".", user.clone())
 }
 
-fn server_of(key: &Key) -> DomainName {
+pub(crate) fn server_of(key: &Key) -> DomainName {
     DomainName::prefix_bound(&reversed(key.0.trim_end_matches('.')))
 }
 

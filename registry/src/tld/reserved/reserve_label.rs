@@ -1,7 +1,10 @@
 //! Reserved and blocked labels of a TLD. Only the operator may register a reserved name, and nobody a blocked one. A
 //! label has one reservation. To set another type, remove the old one first, so that none is forgotten.
 
-use super::{list_versions::record_history, staged_list_upload};
+use super::{
+    list_versions::record_history,
+    staged_list_upload::{self, PartReader},
+};
 use crate::{
     Feature, TldId,
     billing::STANDARD,
@@ -82,9 +85,19 @@ pub fn label_entry_by_id(
     tld_id: TldId,
     label: &str,
 ) -> Result<Option<LabelEntry>, StorageError> {
+    read_label_entry(db, &mut PartReader::default(), tld_id, label)
+}
+
+/// The same for a caller that asks for many labels.
+pub(crate) fn read_label_entry(
+    db: &impl Read,
+    parts: &mut PartReader,
+    tld_id: TldId,
+    label: &str,
+) -> Result<Option<LabelEntry>, StorageError> {
     let stored = db.get(&LABEL_ENTRY, &(tld_id, label.to_owned()))?;
     let Some((number, commit)) = staged_list_upload::pending(db, tld_id)? else { return Ok(stored) };
-    Ok(match staged_list_upload::entry(db, number, label)? {
+    Ok(match parts.entry(db, number, label)? {
         Some(listed) => Some(commit.merge(stored.as_ref(), listed)).filter(|entry| !entry.is_empty()),
         None => stored,
     })

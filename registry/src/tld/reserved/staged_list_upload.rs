@@ -314,10 +314,34 @@ fn part_of(db: &impl Read, number: u64, label: &str) -> Result<Option<(PartKey, 
     db.range(&LIST_PART, (number, label.to_owned())..(number + 1, String::new())).next().transpose()
 }
 
-/// What a change says about a label, unless that is written already.
-pub(super) fn entry(db: &impl Read, number: u64, label: &str) -> Result<Option<ListEntry>, StorageError> {
-    let entries = part_of(db, number, label)?.into_iter().flat_map(|(_, part)| part.0);
-    Ok(entries.into_iter().find(|(known, _)| known == label).map(|(_, listed)| listed))
+/// Looks labels up in the parts of one state. It keeps the last part, so sorted labels cost one read for each part.
+#[derive(Default)]
+pub(crate) struct PartReader {
+    /// The change and the label for which that part was read.
+    read_for: Option<(u64, String)>,
+    part: Option<(PartKey, ListPart)>,
+}
+
+impl PartReader {
+    /// What a change says about a label, unless that is written already.
+    pub(super) fn entry(
+        &mut self,
+        db: &impl Read,
+        number: u64,
+        label: &str,
+    ) -> Result<Option<ListEntry>, StorageError> {
+        let is_after_start =
+            self.read_for.as_ref().is_some_and(|(own, first)| *own == number && first.as_str() <= label);
+        let is_before_end = self.part.as_ref().is_none_or(|((_, last), _)| label <= last.as_str());
+        if !is_after_start || !is_before_end {
+            self.part = part_of(db, number, label)?;
+            self.read_for = Some((number, label.to_owned()));
+        }
+
+        let Some((_, ListPart(entries))) = &self.part else { return Ok(None) };
+        let position = entries.binary_search_by(|(known, _)| known.as_str().cmp(label));
+        Ok(position.ok().map(|position| entries[position].1.clone()))
+    }
 }
 
 /// The entries of a change that are not written yet and come after the label `after`, in order.
