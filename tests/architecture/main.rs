@@ -4,6 +4,7 @@
 
 #![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
 
+mod anonymous_queries;
 mod cli_io;
 mod command_names;
 mod compared_tables;
