@@ -74,9 +74,9 @@ async fn a_repeated_query_matches_the_state() {
     let registered = watched.responses(&QUERIED).await;
     assert!(moved[4].contains("404") && registered[4].contains("free.example"), "{registered:?}");
 
-    // All names expire, but nothing is written to them.
+    // All names expire, and are renewed.
     now = now.plus_years(2).plus_ms(3_600_000);
-    watched.write(Command::Heartbeat, now);
+    watched.write(Command::Tick { limit: 500 }, now);
     let renewed = watched.responses(&QUERIED).await;
     let next = "\"eventAction\":\"expiration\",\"eventDate\":\"2029-";
     assert!(renewed[..4].iter().all(|response| response.contains(next)), "{renewed:?}");

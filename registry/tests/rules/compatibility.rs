@@ -366,7 +366,8 @@ fn keep() {
     let bytes = codec::encode_record(&kept);
     println!("{} histories in {} bytes show {} things", kept.histories.len(), bytes.len(), covered.len());
     let commands = kept.formats["Command"].keys().map(|variant| format!("command {variant}"));
-    let tables = tables::ALL.iter().map(|table| format!("table {}", table.name));
+    // No rule writes the tables of edges, which this list lacks.
+    let tables = tables::EXPOSURES.iter().map(|(table, _)| format!("table {}", table.name));
     let missing: Vec<String> = commands.chain(tables).filter(|it| !covered.contains(it)).collect();
     assert!(
         missing.is_empty(),

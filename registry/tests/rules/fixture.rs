@@ -5,8 +5,12 @@
 #[allow(clippy::disallowed_methods, reason = "a test may use the environment and files")]
 #[path = "compatibility_recorder.rs"]
 pub mod compatibility_recorder;
+#[allow(clippy::disallowed_methods, reason = "a test may use the environment")]
+#[path = "public_mirror.rs"]
+pub mod public_mirror;
 
 use compatibility_recorder::Recorder;
+use public_mirror::Mirror;
 use registry::{
     Actor, Command, DomainName, Outcome, Refusal, RegistrarId, Reply, Request, RuleError, StampedRequest,
     Standalone, SvTrid, Timestamp,
@@ -80,6 +84,8 @@ pub type Transport = Box<dyn Fn(&Actor, &Command) -> Option<Outcome> + Send + Sy
 
 /// The registry and its clock.
 pub struct Fixture {
+    /// It comes first, so that the store is still open when it is dropped.
+    mirror: Mirror,
     pub backend: Standalone,
     pub transport: Option<Transport>,
     clock: Arc<AtomicI64>,
@@ -171,7 +177,7 @@ impl Fixture {
         let sequence = AtomicU64::new(1 + 10_000 * store.applied());
         let backend =
             Standalone::new(Arc::new(store), Arc::new(move || Timestamp(read.load(Ordering::Relaxed))));
-        Fixture { backend, transport: None, clock, sequence, recorder }
+        Fixture { mirror: Mirror::new(backend.store()), backend, transport: None, clock, sequence, recorder }
     }
 
     pub fn now(&self) -> Timestamp {
@@ -203,7 +209,9 @@ impl Fixture {
     pub fn send(&self, request: &Request) -> Outcome {
         let entry = StampedRequest { at: self.now(), request: request.clone().into() };
         self.recorder.record(&entry);
-        self.backend.run_entry(entry).expect("storage in memory does not fail")
+        self.backend
+            .run_entry_with(entry, |store, steps| self.mirror.apply(store, steps))
+            .expect("storage in memory does not fail")
     }
 
     pub fn run(&self, by: &Actor, command: Command) -> Outcome {

@@ -186,7 +186,10 @@ fn a_name_blocks_its_variants_until_it_is_purged() {
         // the purge is overdue, and no tick has run it
         fixture.advance(36 * DAY);
         fixture.heartbeat();
-        assert_eq!(availability(&fixture, &second), DasStatus::Free);
+        let checked =
+            domain::check::availability(&fixture.view(), &ViewCache::default(), &BETA, &ascii(&second));
+        assert_eq!(checked.unwrap(), None);
+        assert_eq!(view::das(&fixture.view(), &ascii(&second)).unwrap(), DasStatus::Blocked);
         fixture.done(&BETA, register(&second));
         fixture.done(&BETA, delete(&ascii(&second)));
     }

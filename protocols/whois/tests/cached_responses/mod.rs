@@ -51,7 +51,7 @@ enum Step {
     Freeze,
     Commit,
     Flush,
-    /// An edge gets the flushed state.
+    /// An edge gets the public state, and must answer like the voter. It begins with the whole state.
     Snapshot,
     /// A query is answered from an earlier view.
     SlowReader,
@@ -291,8 +291,11 @@ async fn check_history(seed: u64) -> BTreeSet<Step> {
             Step::Flush => flush(store),
             Step::Snapshot => {
                 let old = edge.checked_responses(edge_store.view()).await;
-                send_snapshot(store, &edge_store);
-                edge.checked_responses(edge_store.view()).await != old
+                let public = registry::public::copy_of(&store.view()).unwrap();
+                flush(&public);
+                send_snapshot(&public, &edge_store);
+                assert_eq!(edge.checked_responses(edge_store.view()).await, before);
+                before != old
             }
             Step::SlowReader => {
                 let (view, responses) = rng.choose(&past[past.len().saturating_sub(STEPS.len())..]);

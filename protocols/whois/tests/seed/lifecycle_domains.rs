@@ -1,5 +1,4 @@
-//! Domains in every lifecycle stage at one instant. The changes that time brings are not in the stored data yet, so
-//! the services must work them out.
+//! Domains in every lifecycle stage at one instant.
 
 use registry::{
     Actor, Command, Outcome, Request, StampedRequest, Standalone, SvTridGenerator, Timestamp,
@@ -52,7 +51,7 @@ pub fn repository() -> Standalone {
     let from = "2028-12-20".into();
     life.alpha("2028-01-08T12:00:00Z", Command::DomainRenew(DomainRenew { name, from, period: None }));
     life.alpha("2028-01-09T12:00:00Z", life.create("new.example", 1));
-    life.run(NOW, Actor::System, Command::Heartbeat);
+    life.run(NOW, Actor::System, Command::Tick { limit: 500 });
     life.backend
 }
 

@@ -93,9 +93,9 @@ fn it_falls_from_the_due_time_whether_or_not_the_purge_has_run() {
             fixture.heartbeat();
             if runs_tasks {
                 run_until(&fixture, fixture.now());
+                assert_eq!(drop_list(&fixture) == [(NAME.to_owned(), release, false)], fee.is_some());
             }
             assert_eq!(quote(&fixture, NAME).get(1).copied(), fee, "{ms}");
-            assert_eq!(drop_list(&fixture) == [(NAME.to_owned(), release, false)], fee.is_some());
 
             let check = |asks_fees| {
                 availability_with(&fixture.view(), &ViewCache::default(), &BETA, NAME, None, asks_fees)
@@ -175,6 +175,7 @@ fn every_variant_costs_it() {
         assert_eq!(paid_by_beta(&fixture), 51_200);
 
         fixture.done(&BETA, delete(&variant));
+        run_until(&fixture, fixture.now());
         assert_eq!(drop_list(&fixture), [(released, fixture.now(), false)]);
     }
 }

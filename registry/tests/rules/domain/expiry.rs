@@ -74,9 +74,7 @@ fn a_listed_name_is_free_at_its_release_time_and_not_before() {
         fixture.done(&ALPHA, delete("a.example"));
         assert_eq!(drop_list(&fixture), [("a.example".to_owned(), release, redemption_days > 0)]);
 
-        // No tick runs, so the list must count overdue tasks as done.
-        fixture.set(release.plus_ms(-1));
-        fixture.heartbeat();
+        run_until(&fixture, release.plus_ms(-1));
         let is_restorable = pending_delete_days == 0 && hour.is_none();
         assert_eq!(drop_list(&fixture), [("a.example".to_owned(), release, is_restorable)]);
         assert!(
@@ -84,8 +82,7 @@ fn a_listed_name_is_free_at_its_release_time_and_not_before() {
             "{release}"
         );
 
-        fixture.set(release);
-        fixture.heartbeat();
+        run_until(&fixture, release);
         assert!(drop_list(&fixture).is_empty(), "{release}");
         fixture.done(&BETA, create(domain("a.example")));
 

@@ -54,7 +54,7 @@ fn counts(view: &View) -> Counts {
         BANK_UNASSIGNED REPORT_QUEUE PENDING_CREATE RESTRICTION_COVER DOMAIN_CASE_NAME DOMAIN_CASE_REGISTRAR
         DOMAIN_CASE_QUEUE PAYMENT_ORDER STAFF_TOKEN INVOICE_CORRECTION
         REGISTRANT_DOMAIN DOMAIN_GROUP SPONSORED HOST_SUFFIX REFERENCE CASE_QUEUE REGISTRAR_JOURNAL);
-    assert_eq!(counts.len(), ALL.len(), "a table is not counted");
+    assert_eq!(counts.len(), EXPOSURES.len(), "a table is not counted");
     counts
 }
 

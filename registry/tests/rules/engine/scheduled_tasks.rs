@@ -30,12 +30,13 @@ fn stored_expiry(fixture: &Fixture, text: &str) -> Timestamp {
     fixture.stored_domain(text).expiry
 }
 
+/// What registrars see.
 fn shown_expiry(fixture: &Fixture, text: &str) -> Timestamp {
-    let view = fixture.view();
-    let public = view::domain(&view, &view::ViewCache::default(), &name(text)).unwrap().unwrap().expiry;
-    let (_, registrars, _) = domain::info::find(&view, &ALPHA, text).unwrap();
-    assert_eq!(public, registrars.expiry);
-    public
+    domain::info::find(&fixture.view(), &ALPHA, text).unwrap().1.expiry
+}
+
+fn public_expiry(fixture: &Fixture, text: &str) -> Timestamp {
+    view::domain(&fixture.view(), &view::ViewCache::default(), &name(text)).unwrap().unwrap().expiry
 }
 
 /// The journal rows of the newest log entry, in order.
@@ -172,7 +173,7 @@ fn after_ten_days_of_downtime_the_first_command_sees_each_name_renewed_before_an
     let exists = |text: &str| Refusal::Exists { object: text.into() };
     fixture.refused(&BETA, create(domain("n0.example")));
     assert_eq!(stored_expiry(&fixture, "n0.example"), renewed(0));
-    // info, for registrars and for the public
+    // info
     assert_eq!(stored_expiry(&fixture, "n1.example"), due_on[1]);
     assert_eq!(shown_expiry(&fixture, "n1.example"), renewed(1));
     // check: the name must never appear free
@@ -208,7 +209,10 @@ fn views_show_what_is_due_as_done_and_write_nothing() {
     fixture.heartbeat();
     assert_eq!(shown_expiry(&fixture, "a.example"), START.plus_years(3));
     assert_eq!(stored_expiry(&fixture, "a.example"), START.plus_years(1));
+    // an anonymous query runs no task
+    assert_eq!(public_expiry(&fixture, "a.example"), START.plus_years(1));
     while fixture.tick(500).1 {}
+    assert_eq!(public_expiry(&fixture, "a.example"), START.plus_years(3));
     assert_eq!(shown_expiry(&fixture, "a.example"), START.plus_years(3));
     assert_eq!(stored_expiry(&fixture, "a.example"), START.plus_years(3));
 }

@@ -275,6 +275,12 @@ fn a_public_contact_is_found_by_its_imported_roid() {
     let find = |roid| view::entity(&fixture.view(), &view::ViewCache::default(), roid).unwrap();
     assert!(find("sh8013_X-old").is_some_and(|found| found.is_registrant && found.contact.is_queryable));
     assert_eq!(find("SH8014_x-OLD"), None);
+
+    let edge = registry::public::copy_of(&fixture.view()).unwrap();
+    assert_eq!(
+        view::entity(&edge.view(), &view::ViewCache::default(), "sh8013_X-old").unwrap(),
+        find("sh8013_X-old")
+    );
 }
 
 #[test]

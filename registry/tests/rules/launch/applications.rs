@@ -3,6 +3,7 @@
 use super::*;
 use crate::{
     idn_variants::{availability, set_tables, stored},
+    public::privacy::is_in_public_rows,
     refusals::domain_lifecycle::delete,
 };
 use registry::{
@@ -130,6 +131,21 @@ fn a_sole_application_is_allocated_at_its_reserved_price_however_late_the_task_r
     assert_eq!((funds(&fixture, &ALPHA), messages(&fixture, &ALPHA)), ((7850, 0), vec![Allocated]));
     fixture.done(&ALPHA, delete(SHOP));
     assert_eq!(funds(&fixture, &ALPHA), (10_000, 0));
+}
+
+#[test]
+fn an_edge_learns_of_an_application_when_its_phase_ends() {
+    let fixture = launched(&landrush(), "");
+    apply_for(&fixture, &ALPHA, "secret");
+    fixture.set(day(10).plus_ms(-1));
+    fixture.heartbeat();
+    assert!(!is_in_public_rows(&fixture.view(), "secret"));
+
+    // Its task has not run yet.
+    fixture.set(day(10));
+    fixture.heartbeat();
+    let edge = registry::public::copy_of(&fixture.view()).unwrap();
+    assert_eq!(view::das(&edge.view(), "secret.example").unwrap(), DasStatus::Reserved);
 }
 
 #[test]

@@ -9,8 +9,9 @@ use crate::{
 use registry::{
     Actor, Command, Outcome, Refusal,
     domain::DomainCreate,
+    public,
     tld::{DataModel, DnsPolicy, Policy, ServiceNamesSet, TldCreate},
-    view::{self, DasStatus},
+    view::{self, DasLookup, DasStatus, ViewCache},
     zone::{self, ZoneFollower},
 };
 
@@ -60,6 +61,11 @@ fn the_domain_of_a_service_is_never_free_in_a_new_tld() {
 
     fixture.operate(create_tld(new_tld("isle", DataModel::Minimum, &[], "ISLE")));
     assert!(matches!(fixture.refused(&BETA, create(domain("nic.isle"))), Refusal::Reserved { .. }));
+    for state in [fixture.view(), public::copy_of(&fixture.view()).unwrap().view()] {
+        let lookup = DasLookup::new(&state, &ViewCache::default()).unwrap();
+        assert_eq!(lookup.status(b"nic.isle", &mut Vec::new()).unwrap(), DasStatus::Reserved);
+        assert_eq!(view::das(&state, "epp.isle").unwrap(), DasStatus::Free);
+    }
     fixture.done(&BETA, create(domain("epp.isle")));
 
     fixture.done(&Actor::System, store("epp.registry.isle"));

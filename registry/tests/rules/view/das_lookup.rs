@@ -13,7 +13,7 @@ use std::sync::Arc;
 use storage::{FingerprintOptions, SimDisk, Store, StoreOptions, View};
 
 /// Enough room for all names of the test, for a few, and for none.
-const FILTER_SIZES: [usize; 3] = [1 << 20, 4 * 32 + 8 * 3, 0];
+const FILTER_SIZES: [usize; 3] = [1 << 20, 5 * 32 + 8 * 3, 0];
 const LABELS: [&str; 6] = ["a", "b", "held", "co", "x--y", "ab--c"];
 /// Possible endings of names. Some of these TLDs are only created later.
 const SUFFIXES: [&str; 7] = ["example", "co.example", "deep.co.example", "shop", "test", "invalid", ""];

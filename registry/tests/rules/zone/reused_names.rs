@@ -383,6 +383,8 @@ fn a_name_that_an_old_purge_left_with_dependents_is_reserved_until_staff_purge_i
         fixture.operate(raise_level(6));
         fixture.done(&GAMMA, create(domain("unused.shop")));
         assert_eq!(fixture.refused(&GAMMA, create(domain("hoster.shop"))).reason(), "reserved");
+        let edge = registry::public::copy_of(&fixture.view()).unwrap();
+        assert_eq!(registry::view::das(&edge.view(), "hoster.shop").unwrap().as_str(), "reserved");
 
         let staff = operator().with_reason("test");
         fixture.done(&staff, create(DomainCreate { sponsor: Some("alpha".into()), ..domain("hoster.shop") }));

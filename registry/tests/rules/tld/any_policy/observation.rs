@@ -5,6 +5,7 @@ use registry::{
     DomainName, Timestamp,
     billing::pricing::fee_check::pending_transfer,
     domain::{self, Domain, DomainStage, NextEvent, TransferInfo},
+    engine::scheduler::{self, TaskTarget},
     tld::Tld,
     types::{authinfo::AuthProof, epp_status::Status},
     view,
@@ -65,7 +66,10 @@ impl Observation {
 
         let mut release = None;
         if matches!(stage, Stage::Redemption | Stage::PendingDelete) {
-            let list = view::drop_list(&db, &name(TLD), &tld).unwrap();
+            // The public sees an overdue task once it has run.
+            let later =
+                scheduler::state_after_overdue(&db, &TaskTarget::Domain(own.clone())).unwrap().into_view();
+            let list = view::drop_list(&later, &name(TLD), &tld).unwrap();
             release = list.into_iter().find(|it| it.name == own).map(|it| it.release);
         }
         let next = domain::name_state(&db, &own).unwrap().next;
