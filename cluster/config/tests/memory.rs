@@ -40,6 +40,17 @@ fn the_parts_fit_the_figure_and_use_it() {
 }
 
 #[test]
+fn the_ring_of_a_voter_counts_and_shrinks_with_the_rest() {
+    let file = parse(EDGE).unwrap();
+    assert_eq!([1, 2].map(|node| file.memory_budget(node).ring), [64 << 20, 0]);
+    // Node 1 has no public port. The other parts take 3,664 MiB.
+    assert_eq!(file.memory_needed_mib(1), 3_664 + 64);
+
+    let small = parse(&format!("{VOTER}\nmemory_mib = 256")).unwrap().memory_budget(2);
+    assert!((1 << 20..8 << 20).contains(&small.ring), "{small:?}");
+}
+
+#[test]
 fn an_edge_of_512_mib_has_fingerprints_for_five_million_names() {
     let budget = parse(&format!("{EDGE}\nmemory_mib = 512")).unwrap().memory_budget(2);
     assert!(budget.fingerprints > 5_000_000 * 9, "{budget:?}");

@@ -89,7 +89,7 @@ fn raft_config(
             proposals: file.limits.proposals as usize,
         },
         has_backups: file.backup.is_some(),
-        ring_bytes: file.memory_budget(bundle.node).log as usize,
+        ring_bytes: file.memory_budget(bundle.node).ring as usize,
     }
 }
 

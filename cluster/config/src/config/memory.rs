@@ -25,6 +25,7 @@ struct Sizes {
     base: u64,
     memtable: u64,
     log: u64,
+    ring: u64,
     row_cache: u64,
     outcomes: u64,
 }
@@ -34,12 +35,13 @@ impl Sizes {
         base: 128 * MIB,
         memtable: 128 * MIB,
         log: 64 * MIB,
+        ring: 64 * MIB,
         row_cache: 16 * MIB,
         outcomes: 512 * MIB,
     };
     /// An edge gets a few short rows for a write. It runs no rule, and never leads.
     const PUBLIC_STATE: Sizes =
-        Sizes { base: 64 * MIB, memtable: 8 * MIB, log: 8 * MIB, row_cache: MIB, outcomes: 0 };
+        Sizes { base: 64 * MIB, memtable: 8 * MIB, log: 8 * MIB, ring: 0, row_cache: MIB, outcomes: 0 };
 
     fn of(role: ConfiguredRole) -> Sizes {
         match role {
@@ -65,6 +67,8 @@ pub struct MemoryBudget {
     pub fingerprints: u64,
     /// The newest entries of the log. As much again may wait for the disk or for apply.
     pub log: u64,
+    /// The newest changes of public rows. It counts without edges too, because one can join while the node runs.
+    pub ring: u64,
     /// The writer's cache of one table's rows.
     pub row_cache: u64,
     /// The remembered outcomes of commands, above which a leader lets registrars wait.
@@ -119,6 +123,7 @@ impl ClusterFile {
             memtable: sizes.memtable,
             fingerprints: u64::from(self.das_memory_mib) * MIB,
             log: sizes.log,
+            ring: sizes.ring,
             row_cache: sizes.row_cache,
             outcomes: sizes.outcomes,
             limits: self.limits.clone(),
@@ -140,7 +145,7 @@ impl MemoryBudget {
         let frames = section.addresses.epp.map_or(0, |_| u64::from(limits.epp.frames_mib) * MIB);
 
         let storage = MEMTABLES * self.memtable + 2 * self.log + ROW_CACHES * self.row_cache;
-        storage + self.fingerprints + self.outcomes + connections * CONNECTION_BYTES + frames
+        storage + self.ring + self.fingerprints + self.outcomes + connections * CONNECTION_BYTES + frames
     }
 
     /// Everything but the page cache, times `part / whole`. `part` is at most `whole`.
@@ -150,6 +155,7 @@ impl MemoryBudget {
             &mut self.memtable,
             &mut self.fingerprints,
             &mut self.log,
+            &mut self.ring,
             &mut self.row_cache,
             &mut self.outcomes,
         ] {
