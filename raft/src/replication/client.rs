@@ -338,6 +338,7 @@ impl<C: TypeConfig, N: Network> PeerClient<C, N> {
             // An edge that is down or waits for its turn is tried several times a second. That must not cost a flush.
             edge.ensure_turn().map_err(|error| not_sent::<C>(&error))?;
             let outgoing = self.prepare_snapshot(vote).await?;
+            outgoing.yield_to_voter()?;
 
             let snapshot = edge.take_snapshot::<C>().await.map_err(|error| not_sent::<C>(&error))?;
             let last = snapshot.meta.last_log_id;

@@ -189,7 +189,7 @@ impl<C: TypeConfig, N: Network> OutgoingSnapshot<'_, C, N> {
     }
 
     /// Fails if a voter is waiting for a transfer and this peer isn't one.
-    fn yield_to_voter(&self) -> Result<(), StreamingError<C>> {
+    pub(super) fn yield_to_voter(&self) -> Result<(), StreamingError<C>> {
         if self.node.role == RaftRole::Voter || !self.snapshot_sender.voter_has_priority(C::now()) {
             return Ok(());
         }
