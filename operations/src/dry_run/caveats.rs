@@ -7,9 +7,10 @@ use crate::{
     tld::{inner, release_warnings},
 };
 use registry::{
-    Command, DomainName, Refusal,
+    Command, DomainName, Refusal, Usage,
     auth::overrides::Override,
     billing::{Currency, Money},
+    registrar,
 };
 use std::{
     collections::BTreeSet,
@@ -69,6 +70,10 @@ pub enum Caveat {
         amount: Money,
     },
     ShortNotice(ShortNotice),
+    /// All the domains that use the host or contact.
+    ReachesDomains(BTreeSet<DomainName>),
+    /// The clIDs of their sponsors, if the domains are too many to list.
+    ReachesRegistrars(Vec<String>),
 }
 
 /// How a policy makes registrars pay more before the notice period is over.
@@ -107,6 +112,19 @@ pub(super) fn find(view: &View, command: &Command) -> Result<Vec<Caveat>, ApiErr
                 .collect())
         }
     }
+}
+
+/// Whom a change of a host or a contact reaches. Only for staff, because it names the domains of all registrars.
+pub(super) fn reach(view: &View, command: &Command) -> Result<Option<Caveat>, ApiError> {
+    let Some(usage) = Usage::of_update(view, command)? else { return Ok(None) };
+    if let Some(domains) = usage.domains {
+        return Ok(Some(Caveat::ReachesDomains(domains)));
+    }
+    let mut handles = Vec::new();
+    for sponsor in usage.sponsors {
+        handles.push(registrar::handle_of(view, sponsor)?);
+    }
+    Ok(Some(Caveat::ReachesRegistrars(handles)))
 }
 
 impl Display for Caveat {
@@ -158,6 +176,15 @@ impl Display for Caveat {
                 amount.iter().try_for_each(|amount| write!(f, " by {amount}"))?;
                 f.write_str(". Its own purchases are refused until it pays.")
             }
+            Caveat::ReachesDomains(names) => {
+                let names = Vec::from_iter(names.iter().map(DomainName::as_str)).join(", ");
+                write!(f, "This affects the domains that use it: {names}.")
+            }
+            Caveat::ReachesRegistrars(handles) => write!(
+                f,
+                "This affects all domains of these registrars that use it, including any that are added meanwhile: {}.",
+                handles.join(", ")
+            ),
             Caveat::ShortNotice(early) => write!(f, "This waives the notice period: {early}."),
             Caveat::FundsHeld { registrar, amount } => {
                 write!(f, "This reserves {amount} of the funds of {registrar}.")

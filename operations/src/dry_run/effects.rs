@@ -159,6 +159,9 @@ impl CommandDetails {
         }
         let description = plan::describe(context, view, command)?;
         let mut caveats = caveats::find(view, command)?;
+        if context.actor().is_operator() {
+            caveats.extend(caveats::reach(view, command)?);
+        }
         caveats.extend(description.short_notice.map(Caveat::ShortNotice));
         if let [Effect::BulkJob(review)] = effects.as_slice() {
             caveats.extend_from_slice(&review.caveats);

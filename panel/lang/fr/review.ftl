@@ -133,4 +133,6 @@ approval-grant-job-hint = L’action démarre immédiatement et s’exécute en 
 approval-grant-move-hint = Rien n’est encore transféré. Après votre approbation, l’auteur doit relancer cette commande : { $command }
 entry-likely-duplicate = Il s’agit peut-être d’un doublon. { $amount } a déjà été comptabilisé pour { $name }, le { $date }.
 review-equal-request = Il s’agit peut-être d’un doublon. La demande { $number } porte sur la même chose.
+review-reaches-domains = Cela concerne les domaines qui utilisent cet objet : { $names }.
+review-reaches-registrars = Cela concerne tous les domaines de ces bureaux d’enregistrement qui utilisent cet objet, y compris ceux ajoutés entre-temps : { $names }.
 review-host-used-by = Domaines qui utilisent ce serveur de noms : { $count }.

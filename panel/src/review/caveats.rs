@@ -79,6 +79,14 @@ pub(super) fn blocks(ctx: &RequestContext, caveat: &Caveat) -> Vec<Block> {
                 [("name", registrar.as_str().into()), ("amount", group_digits(&amount.to_string()).into())];
             return vec![Alert::new(Severity::Info, ctx.t_args("review-funds-held", &args)).into()];
         }
+        Caveat::ReachesDomains(names) => {
+            let names = Vec::from_iter(names.iter().map(unicode)).join(", ");
+            let text = ctx.t_args("review-reaches-domains", &[("names", names.into())]);
+            return vec![Alert::new(Severity::Info, text).into()];
+        }
+        Caveat::ReachesRegistrars(handles) => {
+            ctx.t_args("review-reaches-registrars", &[("names", handles.join(", ").into())])
+        }
         Caveat::ShortNotice(early) => {
             let cause = match early {
                 ShortNotice::Increase(refusal) => refusal_message(ctx.texts, refusal),

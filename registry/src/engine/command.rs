@@ -5,6 +5,7 @@ mod macros;
 pub(crate) mod name_bindings;
 pub(crate) mod record_version;
 mod step_up;
+pub(crate) mod usage;
 
 pub use family::CommandFamily;
 

@@ -17,7 +17,7 @@ use crate::{
     scenario_runner::disclosure::{decision, newest, staff_user},
 };
 use registry::{
-    Actor, Command, Refusal,
+    Actor, Command, Refusal, Usage,
     auth::{Role, sign_in::UserLinkKind},
     billing::{TokenCreate, TokenHash, TokenTerms},
     cases::{CaseAction, Category, Measure},
@@ -322,15 +322,43 @@ fn an_approval_ends_if_another_domain_begins_to_use_its_host_or_contact() {
     });
 }
 
-#[test]
-fn an_approval_ends_if_one_of_many_domains_on_its_host_gives_way_to_another() {
+/// That many domains of beta use [`HOST`].
+fn with_used_host(domains: usize) -> Fixture {
     let fixture = with_host();
-    for number in 0..=100 {
+    for number in 0..domains {
         fixture.done(&BETA, create_delegated(&format!("n{number:03}.example"), &[HOST]));
     }
-    assert_asked_again(&fixture, add_address(), |fixture| {
-        fixture.done(&BETA, delete("n100.example"));
-        fixture.done(&BETA, create_delegated("victim.example", &[HOST]));
+    fixture
+}
+
+fn replace_first_domain(fixture: &Fixture) {
+    fixture.done(&BETA, delete("n000.example"));
+    fixture.done(&BETA, create_delegated("other.example", &[HOST]));
+}
+
+#[test]
+fn an_approval_holds_only_for_the_domains_that_its_review_lists() {
+    let fixture = with_used_host(20);
+    let usage = Usage::of_update(&fixture.view(), &add_address()).unwrap().unwrap();
+    assert_eq!(usage.domains.unwrap().len(), 20);
+    assert_asked_again(&fixture, add_address(), replace_first_domain);
+
+    assert_asked_again(&with_used_host(20), add_address(), |fixture| {
+        fixture.done(&BETA, create_delegated("other.example", &[HOST]));
+    });
+}
+
+#[test]
+fn an_approval_for_a_busy_host_holds_for_all_domains_of_the_registrars_that_its_review_names() {
+    let fixture = with_used_host(21);
+    let usage = Usage::of_update(&fixture.view(), &add_address()).unwrap().unwrap();
+    assert_eq!((usage.domains, usage.sponsors.len()), (None, 1));
+    let number = request_as_ada(&fixture, add_address());
+    replace_first_domain(&fixture);
+    fixture.done(&staff("bob"), grant(number));
+
+    assert_asked_again(&with_used_host(21), add_address(), |fixture| {
+        fixture.done(&ALPHA, create_delegated("victim.example", &[HOST]));
     });
 }
 

@@ -4,20 +4,20 @@
 //! The versions of the objects that it would change don't show that for the others, such as a new sponsor or registrant.
 //! Nor do they show that a host has followed its domain to another registrar, or that other domains use an object.
 
+use super::usage::Usage;
 use crate::{
-    Command, CommandFamily, ContactId, DomainName, HostId, ObjectId, ObjectKind, RegistrarId,
+    Command, CommandFamily, ContactId, DomainName, HostId, ObjectKind, RegistrarId,
     bulk::BulkWork,
     cases::{CaseAction, Measure, MeasureOrder},
     contact::{self, ClaimHashes, ContactRole},
     domain::{self, NameServers},
     engine::tables::{DOMAIN_CONTACT, DOMAIN_HOST},
-    host, indexes, registrar,
+    host, registrar,
     tld::{self, Policy},
 };
-use ring::digest::{Context, SHA256};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
-use storage::{Index, Read, StorageError};
+use storage::{Read, StorageError};
 
 /// A name, and the object that it meant.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -31,50 +31,6 @@ pub struct NameBinding {
     sponsor: Option<RegistrarId>,
     /// Of the host or contact that the command acts on, because a change of it reaches all who use it.
     usage: Option<Usage>,
-}
-
-/// The domains that use a host or a contact, and their sponsors.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-struct Usage {
-    /// A hash of all their names. It takes one pass over an index, and reads no domain.
-    domains: [u8; 32],
-    sponsors: BTreeSet<RegistrarId>,
-}
-
-impl Usage {
-    fn of(db: &impl Read, binding: &NameBinding) -> Result<Option<Usage>, StorageError> {
-        match binding.kind {
-            ObjectKind::Host => Usage::load(db, &DOMAIN_HOST, HostId(binding.id)).map(Some),
-            ObjectKind::Contact => Usage::load(db, &DOMAIN_CONTACT, ContactId(binding.id)).map(Some),
-            _ => Ok(None),
-        }
-    }
-
-    fn load<I: ObjectId>(
-        db: &impl Read,
-        index: &Index<(I, DomainName)>,
-        id: I,
-    ) -> Result<Usage, StorageError> {
-        let mut usage = Usage::default();
-        let mut hash = Context::new(&SHA256);
-        for link in db.keys(index, id.name_keys()) {
-            let (_, name) = link?;
-            hash.update(name.as_str().as_bytes());
-            hash.update(b" ");
-        }
-        usage.domains.copy_from_slice(hash.finish().as_ref());
-
-        if indexes::has_objects(db)? {
-            for group in indexes::link_groups(db, index, id)? {
-                usage.sponsors.insert(group?.0.sponsor);
-            }
-        }
-        Ok(usage)
-    }
-
-    fn differs_from(&self, reviewed: &Usage) -> bool {
-        self.domains != reviewed.domains || !self.sponsors.is_subset(&reviewed.sponsors)
-    }
 }
 
 impl NameBinding {
@@ -93,7 +49,7 @@ impl NameBinding {
             let (kind, name) = key;
             let Some(mut binding) = resolve(db, *kind, name)? else { continue };
             if names.targets.contains(key) {
-                binding.usage = Usage::of(db, &binding)?;
+                binding.usage = load_usage(db, &binding)?;
             }
             bindings.push(binding);
         }
@@ -111,12 +67,20 @@ impl NameBinding {
                 return Ok(true);
             }
             if let Some(reviewed) = &binding.usage
-                && Usage::of(db, binding)?.is_some_and(|usage| usage.differs_from(reviewed))
+                && load_usage(db, binding)?.is_some_and(|usage| !usage.is_covered_by(reviewed))
             {
                 return Ok(true);
             }
         }
         Ok(false)
+    }
+}
+
+fn load_usage(db: &impl Read, binding: &NameBinding) -> Result<Option<Usage>, StorageError> {
+    match binding.kind {
+        ObjectKind::Host => Usage::load(db, &DOMAIN_HOST, HostId(binding.id)).map(Some),
+        ObjectKind::Contact => Usage::load(db, &DOMAIN_CONTACT, ContactId(binding.id)).map(Some),
+        _ => Ok(None),
     }
 }
 
