@@ -88,7 +88,8 @@ const EXCEPTIONS: [(&str, &[&str]); 3] = [
 ];
 
 /// Options that give other commands one of those reasons.
-const EXCEPTED_OPTIONS: [&str; 4] = ["--remove-address", "--remove-ns", "--rename", "--replace-credentials"];
+const EXCEPTED_OPTIONS: [&str; 5] =
+    ["--key-name", "--remove-address", "--remove-ns", "--rename", "--replace-credentials"];
 
 fn is_below(name: &str, listed: &str) -> bool {
     format!("{name} ").starts_with(&format!("{listed} "))

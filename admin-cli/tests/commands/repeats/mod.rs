@@ -151,3 +151,16 @@ async fn a_registrar_is_onboarded_after_its_create_and_again_with_other_values()
     as_root(&node, "user add max --role support --no-panel").await;
     assert_has(&refusal(&node, "registrar onboard alpha --user max").await, &["person_invalid"]);
 }
+
+#[tokio::test]
+async fn another_secret_for_a_provider_is_refused_rather_than_called_up_to_date() {
+    let node = Node::start().await;
+    let directory = tempfile::tempdir().unwrap();
+    let file = directory.path().join("pier.secret");
+    let line = format!("zone provider add pier --key-name xfr.pier.example --secret-file {}", file.display());
+    std::fs::write(&file, "YWFhYWFhYWFhYWFhYWFhYWFhYWFhYWFh").unwrap();
+    as_root(&node, &line).await;
+
+    std::fs::write(&file, "YmJiYmJiYmJiYmJiYmJiYmJiYmJiYmJi").unwrap();
+    assert_has(&refusal(&node, &line).await, &["exists"]);
+}

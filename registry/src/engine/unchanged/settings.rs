@@ -75,12 +75,14 @@ impl RepeatCheck<'_> {
         })
     }
 
-    /// For a command that adds a provider. Its secret is not compared.
+    /// For a command that adds a provider. Secrets are not compared, so one with its own key is no repeat: it may be meant
+    /// to replace a secret that has leaked.
     fn has_provider(&self, set: &ProviderSet) -> Result<bool, RuleError> {
         let Some(stored) = self.view.get(&PROVIDER, &set.name)? else { return Ok(false) };
         Ok(set.secret.is_some()
             && stored.secondaries == set.secondaries
-            && stored.own_key == set.own_key
+            && set.own_key.is_none()
+            && stored.own_key.is_none()
             && stored.zones == set.zones.clone().unwrap_or_default())
     }
 
