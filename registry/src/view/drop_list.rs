@@ -34,7 +34,8 @@ pub fn drop_list(
     let mut list = BTreeSet::new();
     let mut add = |entry: DroppingName| -> Result<(), StorageError> {
         let is_listed = tld::label_entry(db, tld, &entry.name)?.is_some_and(|label| label.kind.is_some());
-        if !is_listed && !tld::is_own_name(db, tld, &entry.name)? {
+        let is_own = tld::is_own_name(db, tld, &entry.name)? || tld::is_service_name(db, &entry.name)?;
+        if !is_listed && !is_own {
             list.insert(entry);
         }
         if list.len() > DROP_LIST_MAX {

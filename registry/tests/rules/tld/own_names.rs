@@ -73,6 +73,18 @@ fn the_domain_of_a_service_is_never_free_in_a_new_tld() {
 }
 
 #[test]
+fn the_deleted_domain_of_a_service_is_not_on_the_drop_list() {
+    let fixture = Fixture::new().with_domain("nic.example");
+    fixture.advance(10 * DAY);
+    fixture.done(&ALPHA, delete("nic.example"));
+    assert_eq!(drop_list(&fixture).len(), 1);
+
+    let set = ServiceNamesSet { names: [name("nic.example")].into() };
+    fixture.done(&Actor::System, Command::ServiceNamesSet(set));
+    assert_eq!(drop_list(&fixture), []);
+}
+
+#[test]
 fn a_contract_with_icann_reserves_the_names_for_operations() {
     let fixture = Fixture::new();
     let gtld = new_tld("gtld", DataModel::Minimum, &[], "GTLD");
