@@ -11,6 +11,8 @@ use storage::{RawKey, Read, StorageError, TrackedRows, Tx, codec};
 
 /// The most bytes of keys and values in the changes of one entry.
 const BYTES_MAX: usize = 4 << 20;
+/// The most bytes of rows that are derived for one entry, changed or not. Every voter holds them in memory.
+const DERIVED_BYTES_MAX: usize = 8 * BYTES_MAX;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum EntryChanges {
@@ -95,11 +97,16 @@ impl EntryChanges {
 fn changed_rows(tx: &mut Tx, tracked: &TrackedRows) -> Result<Option<Vec<RowWrite>>, StorageError> {
     let mut writes = Vec::new();
     let mut in_doubt = Vec::new();
+    let mut derived_bytes = 0;
 
     let after = Deriver::new(tx)?;
     let Some(keys) = stale::keys(&after, tracked)? else { return Ok(None) };
     for stale::StaleKey { table, key, is_new } in keys {
         let value = Derivation::by_id(table)?.derive(&after, &key)?;
+        derived_bytes += value.as_ref().map_or(0, Vec::len);
+        if derived_bytes > DERIVED_BYTES_MAX {
+            return Ok(None);
+        }
         if !is_new {
             in_doubt.push(RowWrite { table, key, value });
         } else if value.is_some() {
