@@ -196,6 +196,15 @@ pub(super) fn claim_sets(tlds: &TldCache) -> BTreeSet<Claims> {
     tlds.names().map(|(_, tld)| Claims::from(&tld.policy.publish)).chain([Claims::NONE]).collect()
 }
 
+/// Whether every TLD shows the same of both. They may differ in what none publishes of a legal person.
+pub(super) fn look_alike(old: &PublicContact, new: &PublicContact, tlds: &TldCache) -> bool {
+    let is_same = |claims: Claims| {
+        let published = claims.iter().collect::<BTreeSet<_>>();
+        old.in_tld(&published) == new.in_tld(&published)
+    };
+    old == new || claim_sets(tlds).into_iter().all(is_same)
+}
+
 pub(super) fn keys<'a>(deriver: &'a Deriver<'a>) -> Result<RawKeys<'a>, StorageError> {
     let claim_sets = claim_sets(&deriver.tlds);
     let mut keys = Vec::new();

@@ -2,7 +2,7 @@
 //! here stays wrong at the edges until their digests are compared.
 
 use super::{
-    contact::{ContactSource, LinkedContact, claim_sets},
+    contact::{ContactSource, LinkedContact, claim_sets, look_alike},
     derivation::{DERIVATIONS, DerivedKeys, Deriver},
     drop_list,
 };
@@ -293,7 +293,10 @@ fn on_contact(stale: &mut StaleKeys<'_>, row: &TrackedRow) -> Result<(), Storage
     // Only domains of the same entry can use a new contact.
     let Some(old) = row.old(&CONTACT)? else { return Ok(()) };
     let id: ContactId = row.key()?;
-    if stale.db.get(&CONTACT, &id)?.is_some_and(|new| new.public == old.public && new.roid == old.roid) {
+    if let Some(new) = stale.db.get(&CONTACT, &id)?
+        && new.roid == old.roid
+        && look_alike(&old.public, &new.public, &stale.deriver.tlds)
+    {
         return Ok(());
     }
     stale.add_roid(old.roid.as_deref());
