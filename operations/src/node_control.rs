@@ -233,7 +233,7 @@ pub trait NodeControl: Send + Sync {
         Err("this node runs no drills".into())
     }
 
-    /// The last drill that this node watched.
+    /// The cluster's last drill, as far as it has come.
     fn last_drill(&self) -> Option<DrillReport> {
         None
     }

@@ -105,6 +105,7 @@ fn each_of_the_fourteen_malformed_frames_is_2001() {
 /// Refusals that no transcript shows, and why. Most are answers to the operator's API.
 const NOT_SHOWN: &[(&str, &str)] = &[
     ("program_cannot_approve", "only staff approve"),
+    ("drill_running", "EPP has no command for drills"),
     ("own_removal", "EPP has no command for users"),
     ("suspended_by_other", "EPP has no command for users"),
     ("own_suspension", "EPP has no command for users"),

@@ -1,5 +1,6 @@
 //! Takes a node out of service, and back in. Both are local to the node, so they need no leader.
 
+use super::fault_drills::drill_running;
 use crate::{ApiError, ApiErrorKind, ClusterStatus, Context, MemberState, MemberStatus, Workflow};
 use clap::Args;
 use schemars::JsonSchema;
@@ -17,7 +18,7 @@ pub struct DrainNode {
     /// The ID of the node
     #[arg(value_name = "N")]
     pub id: u64,
-    /// Drain it even if it is the last serving edge
+    /// Drain it even if it is the last serving edge, or a drill is running
     #[serde(default)]
     #[arg(long)]
     pub force: bool,
@@ -47,6 +48,9 @@ impl Workflow for DrainNode {
     async fn execute(self, context: &Context) -> Result<DrainStatus, ApiError> {
         let control = &context.services().control;
         let before = control.cluster_status().await;
+        if !self.force && before.has_drill() {
+            return Err(drill_running());
+        }
         let member = before.members.iter().find(|member| member.id == self.id);
         if !self.force && member.is_some_and(|member| before.is_last_edge(member)) {
             return Err(last_edge(self.id));

@@ -1,5 +1,6 @@
 //! Adds and removes nodes, and revokes their certificates.
 
+use super::fault_drills::drill_running;
 use crate::{
     ApiError, ApiErrorKind, Context, Workflow, api_error::superseded, values::certificate::parse_fingerprint,
 };
@@ -7,6 +8,7 @@ use clap::Args;
 use registry::{
     Command, CommandField, Refusal, Reply,
     cluster::{
+        drill_results,
         node::{self, NodeRole},
         quorum::VoterChange,
     },
@@ -75,7 +77,7 @@ pub struct RemoveNode {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[arg(long)]
     pub dry_run: bool,
-    /// Remove it even if the disks, links or clocks of the other voters would then stop the writes
+    /// Remove it even if the disks, links or clocks of the other voters would then stop the writes, or a drill is running
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[arg(long)]
     pub force: bool,
@@ -277,12 +279,15 @@ fn ensure_enough_voters(known: &ClusterMembership, id: u64) -> Result<(), ApiErr
     Ok(())
 }
 
-/// Checks that the remaining voters would elect a leader and commit.
+/// Checks that no drill is running, and that the remaining voters would elect a leader and commit.
 pub(crate) async fn ensure_working_majority(
     context: &Context,
     known: &ClusterMembership,
     id: u64,
 ) -> Result<(), ApiError> {
+    if !drill_results::running(&context.view().await?)?.is_empty() {
+        return Err(drill_running());
+    }
     if !known.voters.contains(&id) {
         return Ok(());
     }

@@ -58,7 +58,7 @@ pub struct NodeHealth {
     pub age_ms: Option<u64>,
     pub label: Option<String>,
     pub prefer_leader: bool,
-    /// Whether it is running a drill.
+    /// Whether it observes a drill, or leads while one has not ended.
     pub drill: bool,
     pub disk_free_bytes: Option<u64>,
     pub disk_size_bytes: Option<u64>,

@@ -29,7 +29,19 @@ impl ClusterStatus {
         let answering =
             self.members.iter().filter(|it| it.role == NodeRole::Voter && it.state() != MemberState::Silent);
         let answering = answering.map(|voter| (voter.id, self.facts_of(voter))).collect();
-        Quorum { leader: self.leader, voter_sets, answering, ..Quorum::default() }
+        Quorum {
+            leader: self.leader,
+            voter_sets,
+            answering,
+            has_drill: self.has_drill(),
+            ..Quorum::default()
+        }
+    }
+
+    /// Whether a drill is running. An edge knows of none, and must not be able to hold up maintenance.
+    pub fn has_drill(&self) -> bool {
+        let trusted = self.members.iter().filter(|member| member.role != NodeRole::Edge);
+        trusted.filter_map(|member| member.health.as_ref()).any(|health| health.drill)
     }
 
     /// The voters that could acknowledge a write now. A drained one can, and so can one whose syncs take up to 2 s.
@@ -119,6 +131,18 @@ mod tests {
         status.members[2].clock_trusted = Some(false);
         assert_eq!([1, 2, 3].map(|id| status.can_stop(id)), [false, true, true]);
         assert!(verdict(&status, Remove(1)).starts_with("node 2 may not lead"));
+    }
+
+    #[test]
+    fn a_drill_holds_up_every_change_unless_only_an_edge_reports_it() {
+        let mut status = cluster(3, 4);
+        status.members[3].health = Some(crate::NodeHealth { drill: true, ..crate::NodeHealth::default() });
+        for change in [Stop(3), Remove(3), Promote(4)] {
+            assert_eq!(verdict(&status, change), "a drill is running, and may take a voter away");
+        }
+
+        status.members[3].role = NodeRole::Edge.into();
+        assert!(status.can_stop(3));
     }
 
     #[test]

@@ -4,6 +4,7 @@ use crate::harness::{Harness, assert_has, assert_lacks};
 use operations::{
     ConsensusReport, DiskState, MemberState, MemberStatus, NodeHealth, WriteStallCause, WriteStallReport,
 };
+use registry::cluster::drill_results::{Drill, DrillRecord};
 
 #[tokio::test]
 async fn drill_needs_preview_and_step_up() {
@@ -26,6 +27,24 @@ async fn drill_needs_preview_and_step_up() {
         assert!(returns && proof.text.contains("action=\"/prove\""), "{}", proof.text);
     }
     assert_eq!(harness.post("auditor", "/cluster/drill", &kind).await.status, 403);
+}
+
+#[tokio::test]
+async fn a_drill_is_current_until_it_ends_and_one_that_was_not_run_has_not_failed() {
+    let harness = Harness::new();
+    let store = |drill| {
+        let record = DrillRecord { began: registry::Timestamp(1_800_000_000_000), drill };
+        harness.operate(registry::Command::DrillRecord(Box::new(record)));
+    };
+    let drill = Drill { kind: "partition".into(), watched_by: 1, ..Drill::default() };
+
+    store(Drill { is_running: true, ..drill.clone() });
+    let page = harness.get("operator", "/cluster").await.text;
+    assert!(page.contains("Current drill:") && !page.contains("Last drill:"), "{page}");
+
+    store(Drill { was_not_run: true, problems: vec!["Node 1 is gone.".into()], ..drill });
+    let page = harness.get("operator", "/cluster").await.text;
+    assert!(["Last drill:", "not run", "Node 1 is gone."].iter().all(|text| page.contains(text)), "{page}");
 }
 
 #[tokio::test]

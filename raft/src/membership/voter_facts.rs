@@ -13,7 +13,10 @@ use crate::{
     type_config::TypeConfig,
 };
 use openraft::type_config::TypeConfigExt;
-use registry::cluster::quorum::{Quorum, VoterDisk, VoterFacts};
+use registry::cluster::{
+    drill_results,
+    quorum::{Quorum, VoterDisk, VoterFacts},
+};
 use std::{
     collections::{BTreeMap, BTreeSet},
     time::Duration,
@@ -83,6 +86,8 @@ pub(super) fn probed<C: TypeConfig, N: Network>(
         leader: node.leader().map(|(id, _)| id),
         voter_sets: node.configs(),
         answering,
+        // The store reports a failed read itself.
+        has_drill: drill_results::running(&node.store.view()).is_ok_and(|drills| !drills.is_empty()),
         ..Quorum::default()
     }
 }

@@ -1,10 +1,11 @@
 //! Results of drills: deliberate faults, and how the cluster coped. The watching node reports them, so that every node
-//! shows them.
+//! shows them. The record of a running drill is also a lock: it keeps other drills and maintenance away.
 
 use crate::{
     engine::{
+        feature::Feature,
         outcome::Reply,
-        refusal::RuleError,
+        refusal::{Refusal, RuleError},
         rule::{Rule, RuleContext},
         tables::DRILL,
     },
@@ -37,12 +38,45 @@ pub struct Drill {
     pub problems: Vec<String>,
     #[serde(with = "storage::Since::<9>")]
     pub details: DrillDetails,
+    /// It has not passed, but says nothing against the cluster either.
+    #[serde(with = "storage::Since::<10>")]
+    pub was_not_run: bool,
+}
+
+/// How a drill has ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum DrillVerdict {
+    Passed,
+    /// It could not be completed, or the machines were too slow to tell.
+    NotRun,
+    Failed,
+}
+
+impl Drill {
+    /// `None` while it runs.
+    pub fn verdict(&self) -> Option<DrillVerdict> {
+        match self {
+            Drill { is_running: true, .. } => None,
+            Drill { has_passed: true, .. } => Some(DrillVerdict::Passed),
+            Drill { was_not_run: true, .. } => Some(DrillVerdict::NotRun),
+            Drill { .. } => Some(DrillVerdict::Failed),
+        }
+    }
+
+    /// Adds the affected nodes of another copy of this drill.
+    pub fn add_affected(&mut self, other: &Drill) {
+        for node in &other.details.affected {
+            if !self.details.affected.contains(node) {
+                self.details.affected.push(*node);
+            }
+        }
+    }
 }
 
 /// Which nodes a drill has affected, and what users would have noticed at each.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DrillDetails {
-    /// The nodes that got the fault.
+    /// The nodes that got the fault, or may have. Each is stored before its fault begins.
     pub affected: Vec<u64>,
     /// The node that led after the fault, if that is another one than before.
     pub successor: Option<u64>,
@@ -69,7 +103,7 @@ pub struct DrillNode {
 
 impl Record for Drill {}
 
-/// Stores a drill as it is now: first when it begins, then with its result.
+/// Stores a drill as it is now: when it begins, before each fault, and with its result.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DrillRecord {
     pub began: Timestamp,
@@ -88,7 +122,27 @@ impl Rule for DrillRecord {
         new.write_rate.truncate(ROWS_MAX);
         new.problems.truncate(ROWS_MAX);
         new.details.nodes.truncate(ROWS_MAX);
-        match ctx.get(&DRILL, &self.began.0)? {
+
+        let old = ctx.get(&DRILL, &self.began.0)?;
+        if Feature::OneDrillAtATime.is_on(ctx)? {
+            if new.is_running {
+                self.ensure_alone(ctx)?;
+            }
+            if let Some(old) = &old {
+                // A record that was delayed must not start its drill again, or hide a result.
+                let is_result = !new.is_running && !new.was_not_run;
+                let may_change = old.is_running || (old.was_not_run && is_result);
+                if !may_change {
+                    return Ok(Reply::Ok);
+                }
+                // The leader ends a drill from a copy, to which its observer may have added a node since.
+                if new.was_not_run {
+                    new.add_affected(old);
+                }
+            }
+        }
+
+        match old {
             Some(old) => ctx.replace(&DRILL, &self.began.0, &old, &new)?,
             None => ctx.insert(&DRILL, &self.began.0, &new)?,
         }
@@ -100,6 +154,35 @@ impl Rule for DrillRecord {
         }
         Ok(Reply::Ok)
     }
+}
+
+impl DrillRecord {
+    fn ensure_alone(&self, db: &impl Read) -> Result<(), RuleError> {
+        let is_other = |other: &DrillRecord| {
+            other.began != self.began || other.drill.watched_by != self.drill.watched_by
+        };
+        match running(db)?.into_iter().find(is_other) {
+            Some(other) => Err(Refusal::DrillRunning { node: other.drill.watched_by }.into()),
+            None => Ok(()),
+        }
+    }
+
+    /// The record as the cluster's feature level can store it.
+    pub fn storable(mut self, db: &impl Read) -> Result<DrillRecord, StorageError> {
+        self.drill.was_not_run &= Feature::OneDrillAtATime.is_on(db)?;
+        Ok(self)
+    }
+}
+
+/// The drills that have not ended. Only below the level of their rule can there be several.
+pub fn running(db: &impl Read) -> Result<Vec<DrillRecord>, StorageError> {
+    let open = newest(db, RETAINED_MAX)?.into_iter().filter(|(_, drill)| drill.is_running);
+    Ok(open.map(|(began, drill)| DrillRecord { began, drill }).collect())
+}
+
+/// The drill that began at this time, as long as it is kept.
+pub fn find(db: &impl Read, began: Timestamp) -> Result<Option<Drill>, StorageError> {
+    db.get(&DRILL, &began.0)
 }
 
 /// The last drills with the times at which they began, newest first.

@@ -103,6 +103,8 @@ pub enum QuorumObstacle {
     ClocksDiffer(u64, u64),
     #[error("node {0} may not lead, because its clock is not trusted")]
     MayNotLead(u64),
+    #[error("a drill is running, and may take a voter away")]
+    Drill,
 }
 
 /// Why a change would stop the writes. Without obstacles, the voters are sound but too few.
@@ -137,6 +139,8 @@ pub struct Quorum {
     pub leaving: BTreeSet<u64>,
     /// The voters that answer, also those that don't vote yet.
     pub answering: BTreeMap<u64, VoterFacts>,
+    /// A drill is running. The reports can't show its next fault.
+    pub has_drill: bool,
 }
 
 /// Finds what keeps a voter from counting.
@@ -148,6 +152,10 @@ impl Quorum {
     /// # Errors
     /// The voters that would be missed, with their causes.
     pub fn check(&self, change: VoterChange) -> Result<(), NoQuorum> {
+        if self.has_drill {
+            return Err(QuorumObstacle::Drill.into());
+        }
+
         let leader = self.leader.ok_or(QuorumObstacle::NoLeader)?;
         match change {
             VoterChange::Stop(id) => {

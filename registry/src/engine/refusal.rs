@@ -625,6 +625,8 @@ refusals! {
         "access_not_set_up", 2501, None,
         "a password alone can't log in from {address}; add a client certificate or an allowed network \
          under EPP access in the control panel, or ask the registry's operator";
+    DrillRunning { node: u64 } =>
+        "drill_running", 2304, None, "node {node} is running a drill; try again when it has ended";
 }
 
 /// Why a rule stops early: a refusal, an outdated state (the accepting node then rebuilds the command), or a storage

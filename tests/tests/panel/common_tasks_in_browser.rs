@@ -30,8 +30,8 @@ async fn runs_a_drill() {
         browser.press("Continue").await;
         browser.wait_for_text("Recovery").await;
         browser.press("Start drill").await;
-        // It does not begin while a node is busy and answers late.
-        browser.contains("Last drill").await
+        // It does not begin while a node is not ready.
+        browser.contains("observed by node").await
     };
     browser.wait_until("a drill that begins", has_begun).await;
 

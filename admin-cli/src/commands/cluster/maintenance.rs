@@ -47,7 +47,9 @@ fn render_stop_verdict(status: &ClusterStatus, id: u64) -> Result<CommandOutput,
         "Node {id} {verdict} be stopped safely. Current voters without it: {}. Needed: {majority}.\n",
         current_voters.len()
     );
-    if status.leader.is_none() {
+    if status.has_drill() {
+        text += "A drill is running. Ask again when `drill status` shows its result.\n";
+    } else if status.leader.is_none() {
         text += "The cluster has no leader.\n";
     } else if !can_stop && current_voters.len() >= majority {
         text += if obstacles.is_empty() {
@@ -140,6 +142,15 @@ mod tests {
             let output = render_stop_verdict(&status, id).unwrap();
             assert_eq!((output.status, output.text.contains("only drained voters")), (0, warns));
         }
+    }
+
+    #[test]
+    fn no_node_can_stop_during_a_drill() {
+        let mut status = fake_node::cluster_status("test", 2, (1..=3).map(fake_node::voter).collect());
+        status.members[0].health = Some(NodeHealth { drill: true, ..NodeHealth::default() });
+
+        let output = render_stop_verdict(&status, 3).unwrap();
+        assert!(output.status == 1 && output.text.contains("A drill is running."), "{}", output.text);
     }
 
     #[test]

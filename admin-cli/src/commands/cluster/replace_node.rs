@@ -45,7 +45,7 @@ pub struct ReplaceNodeArgs {
     /// Replace the node. Without this, the command only checks that it can
     #[arg(long)]
     yes: bool,
-    /// Replace it even if the disks, links or clocks of the other voters would then stop the writes
+    /// Replace it even if the disks, links or clocks of the other voters would then stop the writes, or a drill is running
     #[arg(long)]
     force: bool,
 }

@@ -1,7 +1,8 @@
 //! Renders the result of a drill as one self-contained HTML page.
 
-use super::summary;
-use operations::{DrillReport, Milestone};
+use super::summary::{self, seconds};
+use operations::DrillReport;
+use registry::cluster::drill_results::DrillVerdict;
 use std::fmt::{self, Write};
 
 /// Size of the drawing, in its own units.
@@ -24,10 +25,11 @@ pub fn drill_report_html(report: &DrillReport) -> String {
 }
 
 fn write_page(page: &mut String, report: &DrillReport) -> fmt::Result {
-    let (class, verdict) = match (report.running, report.passed) {
-        (true, _) => ("", "still running"),
-        (false, true) => ("passed", "passed"),
-        (false, false) => ("failed", "failed"),
+    let (class, verdict) = match report.to_record().verdict() {
+        None => ("", "still running"),
+        Some(DrillVerdict::Passed) => ("passed", "passed"),
+        Some(DrillVerdict::NotRun) => ("", "not run"),
+        Some(DrillVerdict::Failed) => ("failed", "failed"),
     };
     let began = report.began.map(|at| at.to_string()).unwrap_or_default();
 
@@ -43,9 +45,8 @@ fn write_page(page: &mut String, report: &DrillReport) -> fmt::Result {
     timeline(page, report)?;
 
     page.push_str("<table><tr><th>After<th>What\n");
-    for Milestone { what, at_ms } in &report.moments {
-        let at = at_ms.map_or_else(|| "never".to_owned(), seconds);
-        writeln!(page, "<tr><td>{at}<td>{}", escape(what))?;
+    for step in &report.moments {
+        writeln!(page, "<tr><td>{}<td>{}", summary::time_of(step, report), escape(&step.what))?;
     }
 
     write!(
@@ -66,7 +67,7 @@ fn write_page(page: &mut String, report: &DrillReport) -> fmt::Result {
     report
         .problems
         .iter()
-        .try_for_each(|problem| write!(page, "<p class=\"failed\">{}</p>", escape(problem)))?;
+        .try_for_each(|problem| write!(page, "<p class=\"{class}\">{}</p>", escape(problem)))?;
 
     page.push_str("</html>\n");
     Ok(())
@@ -119,10 +120,6 @@ fn timeline(page: &mut String, report: &DrillReport) -> fmt::Result {
     Ok(())
 }
 
-fn seconds(ms: u64) -> String {
-    format!("{}.{:03} s", ms / 1000, ms % 1000)
-}
-
 fn escape(text: &str) -> String {
     text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
 }
@@ -130,13 +127,14 @@ fn escape(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use operations::Milestone;
 
     #[test]
     fn renders_drills_with_and_without_milestones() {
         let mut report = DrillReport { problems: vec!["node 2 <gone>".into()], ..DrillReport::default() };
         report.moments.push(Milestone { what: "fault".into(), at_ms: None });
         let page = drill_report_html(&report);
-        assert!(page.contains("<td>never<td>fault") && page.contains("node 2 &lt;gone&gt;"), "{page}");
+        assert!(page.contains("<td>not reached<td>fault") && page.contains("node 2 &lt;gone&gt;"), "{page}");
         report.moments.push(Milestone { what: "elected".into(), at_ms: Some(1_250) });
         report.pace = vec![3, 0, 4];
         let page = drill_report_html(&report);

@@ -1,5 +1,6 @@
 //! `namingo-admin drill …`
 
+mod follow;
 mod html_report;
 mod summary;
 
@@ -12,26 +13,24 @@ use crate::{
     },
     target_node::TargetNode,
 };
-use admin::CallError;
 use clap::Args;
 use operations::{DrillKind, DrillReport, ShowDrill, StartDrill};
+use registry::cluster::drill_results::DrillVerdict;
 use std::{
     fmt::Write,
     io::{self, IsTerminal},
     path::PathBuf,
-    time::Duration,
 };
-
-/// How often to ask the node for progress.
-const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 /// Run a failover drill: cause a fault, and check what registrars and the public would notice.
 ///
 /// The node you ask observes. It writes throughout, without changing any object, and queries the WHOIS, RDAP and DAS
-/// of every node. The drill fails if a write fails or is lost, or if a running node leaves a query unanswered.
+/// of every node. The drill fails if a write fails or is lost, or if a running node leaves a query unanswered. It is
+/// "not run" if it can't be completed, or if a slow machine explains what it found. Both end with the reason, and
+/// with exit status 1.
 ///
-/// Needs `settings set --drills true`. Each fault ends by itself, even if this command is interrupted. Then
-/// `drill status` has the result.
+/// Needs `settings set --drills true`. One drill runs at a time. Each fault ends by itself, even if this command is
+/// interrupted. Then `drill status` has the result, on any voter or standby.
 #[derive(Debug, Args)]
 #[command(after_long_help = "Examples:\n  \
     namingo-admin drill kill-leader --html drill.html\n  \
@@ -65,27 +64,18 @@ impl DrillArgs {
     pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
         let client = target.client()?;
         let mut report = if self.what == "status" {
-            client.call(&ShowDrill {}).await?
+            client.call(&ShowDrill::default()).await?
         } else {
             let kind = self.what.parse::<DrillKind>().map_err(|e| CliError::Usage(e.to_string()))?;
             if kind == DrillKind::LoseMajority && !self.yes {
                 confirm_write_pause()?;
             }
 
-            let mut report = client.call(&StartDrill { kind }).await?;
+            let started = client.call(&StartDrill { kind }).await?;
             if output::is_interactive() {
-                output::aside("The drill is running. The cluster page of this node's panel shows it live.");
+                output::aside("The drill is running. The cluster page of the control panel shows it live.");
             }
-            while report.running {
-                tokio::time::sleep(POLL_INTERVAL).await;
-                report = match client.call(&ShowDrill {}).await {
-                    Ok(report) => report,
-                    // the observing node keeps running, and will respond again soon
-                    Err(CallError::Unreachable { .. } | CallError::Broken { .. }) => continue,
-                    Err(other) => return Err(other.into()),
-                };
-            }
-            report
+            follow::until_ended(started, async |request| client.call(&request).await).await?
         };
 
         if let Some(file) = &self.html {
@@ -116,21 +106,16 @@ fn confirm_write_pause() -> Result<(), CliError> {
 }
 
 fn render(report: &DrillReport) -> String {
-    let verdict = match (report.running, report.passed) {
-        (true, _) => "still running",
-        (false, true) => "passed",
-        (false, false) => "FAILED",
+    let verdict = match report.to_record().verdict() {
+        None => "still running",
+        Some(DrillVerdict::Passed) => "passed",
+        Some(DrillVerdict::NotRun) => "not run",
+        Some(DrillVerdict::Failed) => "FAILED",
     };
     let mut text = format!("drill {}, watched by node {}: {verdict}\n\n", report.kind, report.watched_by);
 
-    let rows: Vec<[String; 2]> = report
-        .moments
-        .iter()
-        .map(|milestone| {
-            let at = milestone.at_ms.map(|ms| format!("{}.{:03} s", ms / 1000, ms % 1000));
-            [at.unwrap_or_else(|| "never".to_owned()), milestone.what.clone()]
-        })
-        .collect();
+    let rows: Vec<[String; 2]> =
+        report.moments.iter().map(|step| [summary::time_of(step, report), step.what.clone()]).collect();
     text.push_str(&columns(["AFTER", "WHAT"], &rows));
 
     text.push('\n');
@@ -148,7 +133,36 @@ fn render(report: &DrillReport) -> String {
         let _ = writeln!(text, "\n{}\n{}", columns(summary::NODE_COLUMNS, &rows), summary::METHOD);
     }
     for problem in &report.problems {
-        let _ = writeln!(text, "{problem}");
+        let _ = writeln!(text, "\n{problem}");
     }
     text
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use operations::Milestone;
+
+    #[test]
+    fn a_step_that_is_missing_is_still_to_come_or_has_its_reason_at_the_end() {
+        let moments = vec![Milestone { what: "the fault begins".into(), at_ms: None }];
+        let mut report = DrillReport {
+            watched_by: 3,
+            running: true,
+            moments,
+            affected_nodes: vec![2],
+            ..DrillReport::default()
+        };
+        let text = render(&report);
+        assert!(text.contains("still running") && text.contains("not yet"), "{text}");
+
+        report.abandon();
+        let text = render(&report);
+        assert!(
+            text.contains("node 3: not run\n") && text.contains("the fault may have been at: node 2"),
+            "{text}"
+        );
+        let reason = text.lines().last().unwrap();
+        assert!(reason.starts_with("The step \"the fault begins\" was not reached: node 3"), "{text}");
+    }
 }

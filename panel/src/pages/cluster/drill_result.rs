@@ -10,14 +10,14 @@ use crate::{
 use operations::ClusterStatus;
 use registry::{
     Timestamp,
-    cluster::drill_results::{self, Drill, DrillNode},
+    cluster::drill_results::{self, Drill, DrillNode, DrillVerdict},
 };
 
 /// Drills before the last one that the page lists.
 const EARLIER_MAX: usize = 5;
 
-/// The last drills with the times at which they began, newest first. While a drill runs, the observing node knows more
-/// than the others.
+/// The last drills with the times at which they began, newest first. While a drill runs, the node knows more than its
+/// record.
 pub fn newest(ctx: &RequestContext) -> Result<Vec<(Timestamp, Drill)>, PageError> {
     let mut all = drill_results::newest(&ctx.view, EARLIER_MAX + 1)?;
     let own = ctx.panel.services.control.last_drill();
@@ -31,10 +31,11 @@ pub fn newest(ctx: &RequestContext) -> Result<Vec<(Timestamp, Drill)>, PageError
 }
 
 fn verdict(ctx: &RequestContext, report: &Drill) -> Inline {
-    match () {
-        () if report.is_running => Inline::Status(Severity::Warn, Shape::Half, ctx.t("drill-runs")),
-        () if report.has_passed => Inline::ok(ctx.t("drill-passed")),
-        () => Inline::Status(Severity::Error, Shape::Square, ctx.t("drill-failed")),
+    match report.verdict() {
+        None => Inline::Status(Severity::Warn, Shape::Half, ctx.t("drill-runs")),
+        Some(DrillVerdict::Passed) => Inline::ok(ctx.t("drill-passed")),
+        Some(DrillVerdict::NotRun) => Inline::warning(ctx.t("drill-not-run")),
+        Some(DrillVerdict::Failed) => Inline::Status(Severity::Error, Shape::Square, ctx.t("drill-failed")),
     }
 }
 
@@ -63,14 +64,16 @@ pub fn earlier_card(ctx: &RequestContext, drills: &[(Timestamp, Drill)]) -> Opti
 }
 
 pub fn last_card(ctx: &RequestContext, cluster: &ClusterStatus, began: Timestamp, report: &Drill) -> Card {
-    let title = ctx.t_args("drill-last", &[("what", ctx.t(&format!("drill-{}", report.kind)).into())]);
+    let heading = if report.is_running { "drill-current" } else { "drill-last" };
+    let title = ctx.t_args(heading, &[("what", ctx.t(&format!("drill-{}", report.kind)).into())]);
     let observer = ctx.t_args("drill-watched-by", &[("node", report.watched_by.into())]);
     let mut card = Card::new("drill", title.clone())
         .hint(format!("{}, {observer}", ctx.texts.date_time(began)))
         .header_end(verdict(ctx, report));
 
     if !report.problems.is_empty() {
-        let problem = |message: &String| Inline::Colored(Severity::Error, message.clone()).into();
+        let severity = if report.was_not_run { Severity::Warn } else { Severity::Error };
+        let problem = |message: &String| Inline::Colored(severity, message.clone()).into();
         card = card.section(Section::Paragraphs(report.problems.iter().map(problem).collect()));
     }
     if !report.write_rate.is_empty() {
@@ -94,7 +97,8 @@ fn properties(ctx: &RequestContext, cluster: &ClusterStatus, report: &Drill) -> 
     let mut properties = Vec::new();
     if !details.affected.is_empty() {
         let names: Vec<String> = details.affected.iter().map(name).collect();
-        properties.push(Property::new(ctx.t("drill-affected"), names.join(", ")));
+        let label = if report.was_not_run { "drill-maybe-affected" } else { "drill-affected" };
+        properties.push(Property::new(ctx.t(label), names.join(", ")));
     }
     properties
         .extend(details.successor.map(|id| Property::new(ctx.t("drill-successor"), place(ctx, cluster, id))));
@@ -121,7 +125,7 @@ fn properties(ctx: &RequestContext, cluster: &ClusterStatus, report: &Drill) -> 
 
 fn milestones_table(ctx: &RequestContext, title: String, report: &Drill) -> Table {
     let columns = vec![Column::key(ctx.t("what")), Column::number(ctx.t("drill-after"))];
-    let missing = if report.is_running { "drill-not-yet" } else { "drill-never" };
+    let missing = if report.is_running { "drill-not-yet" } else { "drill-not-reached" };
     let rows = report.milestones.iter().map(|(what, at_ms)| {
         let at = at_ms.map_or_else(
             || Inline::Muted(ctx.t(missing)),

@@ -1,6 +1,6 @@
 //! What the state records about its cluster: nodes, drills, restores and the test clock.
 
-mod drill_history;
+pub mod drill_history;
 mod failures;
 mod lost_changes;
 pub mod node_ids;
