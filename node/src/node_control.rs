@@ -20,6 +20,7 @@ use raft::{DigestComparison, DigestReply, RaftStatus};
 use registry::zone::{Finding, ScanTarget, SigningStatus};
 use registry::{
     DomainName, SvTridGenerator, Unavailable,
+    cluster::node::NodeRole,
     crypto::{keys::KeyFingerprint, recovery_key::RecoveryKey},
     repository::public_settings::PublicSettings,
 };
@@ -285,11 +286,20 @@ impl NodeControl for NodeController {
 
     async fn start_drill(&self, kind: DrillKind, by: registry::Actor) -> Result<DrillReport, ControlError> {
         let status = self.cluster_status().await;
-        Ok(self.drills.start(kind, by, &status).await?)
+        Ok(self.drills.start(kind, by, status).await?)
     }
 
     fn last_drill(&self) -> Option<DrillReport> {
-        self.drills.last()
+        let mut report = self.drills.last()?;
+        // A report that comes from a record has only the nodes' numbers.
+        let members = self.cluster.status().members;
+        for node in report.nodes.iter_mut().filter(|node| node.role.known().is_none()) {
+            node.label = self.fleet.label(node.id);
+            if let Some(member) = members.get(&node.id) {
+                node.role = NodeRole::from(member.role).into();
+            }
+        }
+        Some(report)
     }
 
     fn panel_url(&self) -> Option<String> {

@@ -1,94 +1,136 @@
-//! Why a drill doesn't start, or doesn't pass.
+//! Why a drill doesn't start or can't go on. None of this says that the cluster can't cope with a fault.
 
 use crate::{backups::BackupServiceError, fatal_error::FatalError};
-use std::{io, path::PathBuf, time::Duration};
+use raft::{AppRequestError, LeaderTransferError, network::PeerCallError};
+use registry::Unavailable;
+use std::{fmt, io, path::PathBuf};
 
+/// Each message says what to do. One that can end a running drill also names a node.
 #[derive(Debug, thiserror::Error)]
 pub enum DrillError {
     #[error("no drills are allowed: run `namingo-admin settings set --drills true`")]
     Forbidden,
-    #[error("an edge starts no drills")]
-    FromEdge,
-    #[error("a drill is under way; `namingo-admin drill status` shows it")]
-    InProgress,
-    #[error("a cluster with fewer than three voters survives no fault, so there is nothing to try")]
+    #[error("an edge starts no drills; ask a voter or a standby")]
+    OnEdge,
+    #[error("a cluster with fewer than three voters survives no fault; add voters first")]
     TooFewVoters,
-    #[error("node {0} is not ready; fix that first")]
-    NotReady(u64),
-    #[error("node {node} does not answer, fix that first: {cause}")]
-    Unreachable { node: u64, cause: Box<DrillError> },
-    #[error("the disk of node {0} is slow already; fix that first")]
-    SlowDisk(u64),
-    #[error("node {0} has a stuck link already; fix that first")]
-    StuckLink(u64),
-    #[error("leadership was not handed back to node {node}: {cause}")]
-    NotHandedBack { node: u64, cause: raft::LeaderTransferError },
-    #[error("node {node} is not fit for this drill, so nothing was damaged: {cause}")]
-    Unfit { node: u64, cause: Box<DrillError> },
-    #[error("the cluster has no other voter or standby to fetch a state from")]
-    NoPeers,
-    #[error("its digest is unknown, or not that of the majority")]
-    DigestDiffers,
-    #[error(
-        "the digest of node {0} is unknown, or not that of the majority; run `namingo-admin cluster status --digest`"
-    )]
-    StateDiffers(u64),
-    #[error("a write of the drill failed: {0}")]
-    WriteFailed(registry::Unavailable),
-    #[error("the acknowledged write {0} is lost; report this with the logs of all voters")]
-    WriteLost(registry::SvTrid),
-    #[error("{0} acknowledged writes are lost; report this with the logs of all voters")]
-    WritesLost(u64),
-    #[error(
-        "node {node} lacks acknowledged writes: it has applied entry {applied} of {index}; look at its log"
-    )]
-    WritesMissing { node: u64, applied: u64, index: u64 },
-    #[error("node {0} was ready at the start, but doesn't say which writes it has; look at its log")]
-    WritesUnknown(u64),
-    #[error("node {node} has another history at entry {index}; run `namingo-admin cluster status --digest`")]
-    HistoryDiffers { node: u64, index: u64 },
-    #[error("node {node} reports entry {index}, which this node doesn't have, so they can't be compared")]
-    NotCompared { node: u64, index: u64 },
-    #[error("the lost writes can't be counted: {0}")]
-    NotCounted(registry::Unavailable),
-    #[error(
-        "the writes can't be checked, because this node's log no longer has entry {0}; run the drill again"
-    )]
-    LogPurged(u64),
-    #[error("a write was acknowledged without a majority; report this with the logs of all voters")]
-    WrittenWithoutMajority,
-    #[error(
-        "node {node} left {count} queries of WHOIS, RDAP or DAS unanswered while it ran; look at its log"
-    )]
-    Unanswered { node: u64, count: u64 },
+    #[error("node {0} runs an older version; upgrade it first")]
+    OldVersion(u64),
     #[error(
         "the cluster has no edge that is ready; `namingo-admin cluster invite HOST --role edge` adds one"
     )]
     NoEdge,
-    #[error("the digests can't be compared: {0}")]
-    Compare(registry::Unavailable),
+    #[error("the disk of node {0} is slow already; fix that first")]
+    SlowDisk(u64),
+    #[error("node {0} has a stuck link already; fix that first")]
+    StuckLink(u64),
+
+    #[error("node {0} is running another drill; wait until `namingo-admin drill status` shows its result")]
+    InProgress(u64),
+    #[error(
+        "the leader has ended the drill, because node {0} did not answer for too long; run the drill again when \
+         that machine is less busy"
+    )]
+    Ended(u64),
+    #[error("node {0} is joining or leaving the voters; run the drill again when that is complete")]
+    VotersChanging(u64),
+    #[error("node {0} has restarted, though not for the drill; look at its log, and run the drill again")]
+    Restarted(u64),
+    #[error("node {node} can't do its part: {reason}; correct that, and run the drill again")]
+    Refused { node: u64, reason: String },
+    #[error(
+        "node {0} did not confirm its fault in time, but may have had it; run the drill again when that machine is \
+         less busy"
+    )]
+    Unconfirmed(u64),
+    #[error(
+        "node {0} has another digest than the majority, so nothing was damaged; run \
+         `namingo-admin cluster status --digest`"
+    )]
+    DigestDiffers(u64),
+    #[error("node {node} no longer has entry {index}, so the writes can't be checked; run the drill again")]
+    LogPurged { node: u64, index: u64 },
+    #[error(
+        "node {node} reports entry {index}, which the observer doesn't have, so they can't be compared; run the \
+         drill again"
+    )]
+    NotCompared { node: u64, index: u64 },
+    #[error("node {0} has given up after two hours; look at its log")]
+    TooLong(u64),
+
+    #[error("node {0} is not ready; run the drill again when its /readyz passes")]
+    NotReady(u64),
+    #[error(
+        "node {node} does not answer ({cause}); look at its log, and run the drill again when it is ready"
+    )]
+    Silent { node: u64, cause: AppRequestError },
+    #[error("node {0} answers too slowly; run the drill again when that machine is less busy")]
+    TooSlow(u64),
+    #[error(
+        "node {0} sees no steady leader; run the drill again when `namingo-admin cluster status` shows one"
+    )]
+    NoLeader(u64),
+    #[error("node {node} can't reach a majority ({cause}); see `namingo-admin cluster status`")]
+    NoMajority { node: u64, cause: Unavailable },
+    #[error("node {node} can't hand over the leadership ({cause}); see `namingo-admin cluster status`")]
+    Handover { node: u64, cause: LeaderTransferError },
+    #[error("node {0} doesn't report its digest; run `namingo-admin cluster status --digest`")]
+    DigestUnknown(u64),
+}
+
+impl DrillError {
+    pub fn refused(node: u64, reason: impl fmt::Display) -> DrillError {
+        DrillError::Refused { node, reason: reason.to_string() }
+    }
+
+    /// Whether another attempt may succeed.
+    pub fn is_transient(&self) -> bool {
+        use DrillError::{DigestUnknown, Handover, NoLeader, NoMajority, NotReady, Silent, TooSlow};
+        matches!(
+            self,
+            NotReady(_)
+                | Silent { .. }
+                | TooSlow(_)
+                | NoLeader(_)
+                | NoMajority { .. }
+                | Handover { .. }
+                | DigestUnknown(_)
+        )
+    }
+
+    /// Whether the node's machine has answered that nothing listens. One that is only slow doesn't do that.
+    pub fn is_process_gone(&self) -> bool {
+        matches!(
+            self,
+            DrillError::Silent { cause: AppRequestError::Call(PeerCallError::ConnectionRefused(_)), .. }
+        )
+    }
+}
+
+/// Why a node can't do its part in a drill.
+#[derive(Debug, thiserror::Error)]
+pub enum HostError {
+    #[error("it allows no drills")]
+    Forbidden,
+    #[error("an edge starts no drills")]
+    FromEdge,
+    #[error("the drill request is malformed")]
+    MalformedRequest,
+    #[error("the cluster has no other voter or standby to fetch a state from")]
+    NoPeers,
+    #[error("its disk has {free_mib} MiB free, and {needed_mib} are needed")]
+    DiskSpace { free_mib: u64, needed_mib: u64 },
+    #[error(
+        "it might not start again, because an outgoing connection can take its port {0}. Give it ports below \
+         net.ipv4.ip_local_port_range, as with a lower --port-offset, or list them in net.ipv4.ip_local_reserved_ports"
+    )]
+    EphemeralPort(u16),
+    #[error("{path}: {cause}")]
+    Io { path: PathBuf, cause: io::Error },
     #[error(transparent)]
     Storage(#[from] storage::StorageError),
     #[error(transparent)]
     Task(#[from] tokio::task::JoinError),
-    #[error("nobody leads")]
-    NoLeader,
-    #[error("the disk of this node has {free_mib} MiB free, and {needed_mib} are needed")]
-    DiskSpace { free_mib: u64, needed_mib: u64 },
-    #[error("{path}: {cause}")]
-    Io { path: PathBuf, cause: io::Error },
-    #[error("{milestone}: not within {} s", .timeout.as_secs())]
-    MilestoneMissed { milestone: String, timeout: Duration },
-    #[error("node {node} is not healthy after {} s; look at its log", .timeout.as_secs())]
-    NotRecovered { node: u64, timeout: Duration },
-    #[error("the drill request is malformed")]
-    MalformedRequest,
-    #[error("the response is malformed")]
-    MalformedResponse,
-    #[error(transparent)]
-    Request(#[from] raft::AppRequestError),
-    #[error(transparent)]
-    Transfer(#[from] raft::LeaderTransferError),
     #[error(transparent)]
     Backups(#[from] BackupServiceError),
     #[error(transparent)]

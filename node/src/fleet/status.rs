@@ -52,9 +52,19 @@ impl Fleet {
         let leader =
             responses.iter().filter_map(|it| it.status.as_ref()).find(|it| Some(it.id) == own.leader);
         let members = own.members.iter().zip(&responses);
-        let members: Vec<MemberStatus> = members
+        let mut members: Vec<MemberStatus> = members
             .map(|((id, node), responses)| self.member_status(*id, node, responses, &own, leader))
             .collect();
+
+        // If the leader's report is late, it must not hide a drill. An edge has no records of them.
+        let has_leader_report = members.iter().any(|it| Some(it.id) == own.leader && it.health.is_some());
+        let own_health = members.iter_mut().find(|it| it.id == own.id).and_then(|it| it.health.as_mut());
+        if let Some(health) = own_health
+            && !has_leader_report
+            && self.section().role.holds_keys()
+        {
+            health.drill |= self.drills.has_running_record();
+        }
 
         let mut status = ClusterStatus {
             cluster_id: self.bootstrap.cluster_id.clone(),
@@ -118,7 +128,7 @@ impl Fleet {
         }
     }
 
-    fn label(&self, id: u64) -> Option<String> {
+    pub fn label(&self, id: u64) -> Option<String> {
         let reported = self.state.lock().contacts.get(&id).and_then(|contact| contact.label.clone());
         reported.or_else(|| self.file.nodes.get(&id)?.placement.label.clone())
     }

@@ -87,7 +87,7 @@ pub fn start(
         backups.start(tasks, &jobs);
     }
 
-    let (drills, restarts) = DrillRunner::prepare(file, bundle, &jobs, faults.clone(), &backups)?;
+    let (drills, restarts) = DrillRunner::prepare(tasks, file, bundle, &jobs, faults.clone(), &backups)?;
     let challenges = challenge_exchange(context);
     let observer = Observer::new(file, &jobs, &backups, mail.clone(), command_log.clone(), stripe.clone());
 

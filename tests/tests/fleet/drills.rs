@@ -1,7 +1,12 @@
-//! What a drill finds at the edges: one that answers, one that stops, and one that it can't ask.
+//! What a drill finds at the edges: one that answers, one that stands still, and one that it can't ask.
 
 use serde_json::{Value, json};
-use tests::{admin_cli::admin_json, test_cluster::TestCluster};
+use std::process::{Command, Stdio};
+use tests::{
+    admin_cli::admin_json,
+    process::printed,
+    test_cluster::{TestCluster, program},
+};
 
 /// Runs a drill, which may fail.
 fn drill(registry: &TestCluster, kind: &str) -> Value {
@@ -16,7 +21,7 @@ fn status(registry: &TestCluster) -> Value {
 }
 
 #[test]
-fn an_edge_that_stops_answering_fails_the_drill_and_one_behind_a_proxy_does_not() {
+fn a_paused_edge_leaves_the_drill_not_run_and_one_behind_a_proxy_lets_it_pass() {
     let mut registry = TestCluster::start(3, 2);
     let refusal = registry.admin_refused(1, &["drill", "lose-majority"]);
     assert!(refusal.contains("stops all writes") && refusal.contains("--yes"), "{refusal}");
@@ -47,6 +52,14 @@ fn an_edge_that_stops_answering_fails_the_drill_and_one_behind_a_proxy_does_not(
         let running = scope.spawn(|| drill(&registry, "cut-off-edge"));
         registry.wait_until("the drill runs", || status(&registry)["running"] == true);
         registry.pause(4);
+        for maintenance in
+            [["cluster", "can-stop", "3"], ["cluster", "drain", "3"], ["cluster", "remove-node", "5"]]
+        {
+            let refusal = registry.admin_refused(2, &maintenance);
+            assert!(refusal.contains("drill is running"), "{refusal}");
+        }
+        let refusal = registry.admin_refused(3, &["drill", "kill-leader"]);
+        assert!(refusal.contains("node 1 is running another drill"), "{refusal}");
         registry.wait_until("the drill notices", || {
             let report = status(&registry);
             report["nodes"][3]["unanswered"] != 0 || report["running"] == false
@@ -54,9 +67,27 @@ fn an_edge_that_stops_answering_fails_the_drill_and_one_behind_a_proxy_does_not(
         registry.resume(4);
         running.join().unwrap()
     });
-    assert_eq!(report["passed"], false, "{report}");
+    assert_eq!((&report["passed"], &report["not_run"]), (&json!(false), &json!(true)), "{report}");
+    assert!(report["problems"].to_string().contains("but node 4 stood still"), "{report}");
     assert!(report["problems"].to_string().contains("queries of WHOIS, RDAP or DAS unanswered"), "{report}");
     assert_ne!(report["nodes"][3]["outages"], json!([]), "{report}");
+}
+
+#[test]
+#[ignore = "full size"]
+fn the_command_and_the_record_end_when_the_observer_is_killed() {
+    let mut registry = TestCluster::start(3, 1);
+    let mut command = Command::new(program("namingo-admin"));
+    command.arg("--data-dir").arg(&registry.data_dir).args(["--node", "3", "drill", "cut-off-edge"]);
+    let running = command.stdout(Stdio::piped()).spawn().unwrap();
+    registry.wait_until("node 1 shows the fault", || status(&registry)["moments"][0]["at_ms"].is_u64());
+    registry.kill(3);
+
+    let output = printed(&running.wait_with_output().unwrap());
+    assert!(output.contains(": not run") && output.contains("node 3, which observed"), "{output}");
+    registry.wait_until("the record has ended", || registry.try_admin(1, &["cluster", "can-stop", "3"]).0);
+    let report = status(&registry);
+    assert_eq!((&report["not_run"], &report["affected_nodes"]), (&json!(true), &json!([4])), "{report}");
 }
 
 #[test]

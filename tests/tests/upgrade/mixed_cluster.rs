@@ -333,7 +333,7 @@ fn the_last_release_opens_and_scrubs_todays_state_file_after_a_stop_and_after_a_
 }
 
 #[test]
-fn a_trace_and_a_drill_cover_the_nodes_of_the_last_release() {
+fn a_trace_covers_the_nodes_of_the_last_release_and_a_drill_waits_for_their_upgrade() {
     if !is_built(LAST_RELEASE) {
         return;
     }
@@ -345,11 +345,11 @@ fn a_trace_and_a_drill_cover_the_nodes_of_the_last_release() {
     let has_estimate = |what: &str| trace.lines().any(|line| line.starts_with('~') && line.contains(what));
     assert!(has_estimate("commits it") && has_estimate("serves it"), "{trace}");
 
-    let result = registry.admin(3, &["drill", "lose-majority", "--yes"]);
-    assert_eq!(result.matches("voter  yes").count(), 3, "{result}");
-    // The old nodes could read the report that the drill has stored.
-    registry.wait_until("three equal states", || registry.equal_members(3).0 == 3);
-    assert!(registry.admin(1, &["journal", "--command", "drill_keep"]).contains("owner of node 3"));
+    let refusal = registry.admin_refused(3, &["drill", "lose-majority", "--yes"]);
+    assert!(refusal.contains("runs an older version"), "{refusal}");
+    // An old observer would check neither for another drill nor before each step.
+    let refusal = registry.admin_refused(1, &["drill", "lose-majority", "--yes"]);
+    assert!(refusal.contains("node 3"), "{refusal}");
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! A node's own part in the drill `damaged-disk`. The damage is real, and is found and repaired like any other.
 
-use super::DrillError;
+use crate::drills::error::HostError;
 use crate::{consensus::RaftNode, fault_injection::FaultInjector};
 use config::NodeBundle;
 use raft::RaftRole;
@@ -30,17 +30,17 @@ impl StateDamage {
         }
     }
 
-    pub(super) fn ensure_repairable(&self) -> Result<(), DrillError> {
+    pub(super) fn ensure_repairable(&self) -> Result<(), HostError> {
         let members = self.cluster.status().members;
         if members.iter().all(|(id, member)| *id == self.cluster.id() || member.role == RaftRole::Edge) {
-            return Err(DrillError::NoPeers);
+            return Err(HostError::NoPeers);
         }
         let blocks = self.path.metadata().map_err(|cause| self.io_error(cause))?.blocks();
         ensure_free_space(&self.path, blocks * 512)
     }
 
     /// Verifies the whole state file. Damage makes the node repair itself.
-    pub(super) async fn scrub(&self) -> Result<(), DrillError> {
+    pub(super) async fn scrub(&self) -> Result<(), HostError> {
         let store = self.cluster.store().clone();
         spawn_blocking(move || store.scrub(&mut |_| true)).await??;
         Ok(())
@@ -55,7 +55,7 @@ impl StateDamage {
         }
     }
 
-    async fn damage_and_scrub(&self) -> Result<(), DrillError> {
+    async fn damage_and_scrub(&self) -> Result<(), HostError> {
         for _ in 0..ATTEMPTS_MAX {
             // This flushes, so the file has rows and the next flush is far.
             let _snapshot = self.cluster.snapshot().await.map_err(|cause| self.io_error(cause))?;
@@ -78,19 +78,19 @@ impl StateDamage {
         file.write_all_at(&[!byte[0]], offset)
     }
 
-    fn io_error(&self, cause: io::Error) -> DrillError {
-        DrillError::Io { path: self.path.clone(), cause }
+    fn io_error(&self, cause: io::Error) -> HostError {
+        HostError::Io { path: self.path.clone(), cause }
     }
 }
 
 /// Checks the disk that has `path`. A full disk would stop the node, and the drill itself would have caused it.
-pub(super) fn ensure_free_space(path: &Path, needed_bytes: u64) -> Result<(), DrillError> {
+pub(super) fn ensure_free_space(path: &Path, needed_bytes: u64) -> Result<(), HostError> {
     let disk = rustix::fs::statvfs(path)
-        .map_err(|cause| DrillError::Io { path: path.to_owned(), cause: cause.into() })?;
+        .map_err(|cause| HostError::Io { path: path.to_owned(), cause: cause.into() })?;
     let free = disk.f_bavail.saturating_mul(disk.f_frsize);
     match free < needed_bytes {
         true => {
-            Err(DrillError::DiskSpace { free_mib: free >> 20, needed_mib: needed_bytes.div_ceil(1 << 20) })
+            Err(HostError::DiskSpace { free_mib: free >> 20, needed_mib: needed_bytes.div_ceil(1 << 20) })
         }
         false => Ok(()),
     }

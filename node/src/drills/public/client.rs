@@ -16,7 +16,7 @@ const UNREGISTERED_NAME: &str = "drill.invalid";
 type QueryError = Box<dyn Error + Send + Sync>;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Protocol {
+pub enum Protocol {
     Whois,
     Das,
     Rdap,
@@ -24,7 +24,7 @@ pub(super) enum Protocol {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum QueryResult {
+pub enum QueryResult {
     /// It has the data of the domain.
     Found,
     /// Any other response, such as a denial or an error.
@@ -34,7 +34,7 @@ pub(super) enum QueryResult {
     NoResponse,
 }
 
-pub(super) struct PublicClient {
+pub struct PublicClient {
     protocol: Protocol,
     address: SocketAddr,
     timeout: Duration,
@@ -42,7 +42,7 @@ pub(super) struct PublicClient {
 }
 
 impl PublicClient {
-    pub(super) fn new(
+    pub fn new(
         protocol: Protocol,
         address: SocketAddr,
         timeout: Duration,
@@ -62,7 +62,7 @@ impl PublicClient {
         Ok(PublicClient { protocol, address, timeout, http })
     }
 
-    pub(super) async fn query(&self, domain: Option<&DomainName>) -> QueryResult {
+    pub async fn query(&self, domain: Option<&DomainName>) -> QueryResult {
         let name = domain.map_or(UNREGISTERED_NAME, DomainName::as_str);
         match timeout(self.timeout, Box::pin(self.exchange(name))).await {
             Ok(Ok(result)) => result,

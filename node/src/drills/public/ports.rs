@@ -1,6 +1,6 @@
 //! Where a drill asks a node's public services, and how often.
 
-use super::public_client::Protocol;
+use super::client::Protocol;
 use config::{ClusterFile, NodeAddress};
 use operations::{ClusterStatus, MemberStatus};
 use registry::{cluster::node::NodeRole, repository::public_settings::PublicSettings};
