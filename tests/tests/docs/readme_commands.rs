@@ -5,7 +5,10 @@ use std::{
     os::unix::fs::symlink,
     path::Path,
     process::{Command, Output},
+    sync::Arc,
+    thread,
 };
+use tempfile::TempDir;
 use tests::{
     process::printed,
     test_cluster::{TestCluster, program, whois},
@@ -43,6 +46,20 @@ fn shell(dir: &Path, line: &str) -> Output {
     Command::new("sh").args(["-c", line]).env("PATH", path).current_dir(dir).output().unwrap()
 }
 
+/// A directory in which commands find the registry, as they do in the project's own.
+fn location_of(registry: &TestCluster) -> TempDir {
+    let location = tempfile::tempdir().unwrap();
+    fs::create_dir_all(location.path().join("data")).unwrap();
+    symlink(&registry.data_dir, location.path().join("data/dev")).unwrap();
+    location
+}
+
+fn with_ports_of(registry: &TestCluster, command: &str) -> String {
+    PORTS.iter().fold(command.to_owned(), |text, port| {
+        text.replace(&port.to_string(), &(port + registry.ports.offset).to_string())
+    })
+}
+
 #[test]
 fn the_commands_of_the_readme_work() {
     let project = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
@@ -54,9 +71,7 @@ fn the_commands_of_the_readme_work() {
     assert!(commands.len() > 12, "{commands:?}");
 
     let registry = TestCluster::world(&[]);
-    let location = tempfile::tempdir().unwrap();
-    fs::create_dir_all(location.path().join("data")).unwrap();
-    symlink(&registry.data_dir, location.path().join("data/dev")).unwrap();
+    let location = location_of(&registry);
     symlink(project.join("docs"), location.path().join("docs")).unwrap();
     let sh = |line: &str| shell(location.path(), line);
 
@@ -65,9 +80,7 @@ fn the_commands_of_the_readme_work() {
 
     let mut plan = String::new();
     for (command, sample) in commands {
-        let line = PORTS.iter().fold(command.replace("NUMBER", &plan), |text, port| {
-            text.replace(&port.to_string(), &(port + registry.ports.offset).to_string())
-        });
+        let line = with_ports_of(&registry, &command.replace("NUMBER", &plan));
         let name = line.split(' ').next().unwrap();
         if !sh(&format!("command -v {name}")).status.success() {
             test_support::not_installed(name);
@@ -97,4 +110,51 @@ fn the_commands_of_the_readme_work() {
             plan = rest.split_whitespace().next().unwrap().to_owned();
         }
     }
+}
+
+/// Starts four busy loops for each core. They end when the result is dropped, or with this process.
+fn keep_cores_busy() -> Arc<()> {
+    let owner = Arc::new(());
+    for _ in 0..4 * thread::available_parallelism().unwrap().get() {
+        let owner = Arc::downgrade(&owner);
+        thread::spawn(move || {
+            while owner.strong_count() > 0 {
+                std::hint::black_box(());
+            }
+        });
+    }
+    owner
+}
+
+/// Each run has a new registry. `NAMINGO_TOURS` sets their number.
+#[test]
+#[ignore = "it takes all cores for many minutes"]
+fn no_drill_of_the_tour_fails_on_busy_cores() {
+    let readme = fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("../README.md")).unwrap();
+    let runs: usize = env::var("NAMINGO_TOURS").map_or(20, |runs| runs.parse().unwrap());
+    let mut passed = 0;
+    let mut failed = 0;
+
+    for run in 1..=runs {
+        let registry = TestCluster::world(&[]);
+        let location = location_of(&registry);
+        let _busy = keep_cores_busy();
+
+        let mut has_passed = true;
+        let mut has_failed = false;
+        for (command, _) in commands(&readme, "## A short tour") {
+            let ran = shell(location.path(), &with_ports_of(&registry, command));
+            if command.contains(" drill ") && !ran.status.success() {
+                let output = printed(&ran);
+                println!("run {run}: $ {command}\n{output}");
+                has_passed = false;
+                has_failed |= output.contains("FAILED");
+            }
+        }
+
+        passed += usize::from(has_passed);
+        failed += usize::from(has_failed);
+        println!("after {run} runs: {passed} passed, {} not run, {failed} failed", run - passed - failed);
+    }
+    assert!(failed == 0 && passed >= runs * 9 / 10, "of {runs} runs, {passed} passed and {failed} failed");
 }
