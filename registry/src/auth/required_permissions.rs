@@ -187,6 +187,8 @@ pub fn required_permission(command: &Command, by: &Actor) -> Option<Permission> 
         Command::UserInvite(_) | Command::UserEmailSet(_) | Command::InboxMailSet(_) => Some(UserManage),
         Command::RegistrarAccredit(_) | Command::RegistrarOnboard(_) => Some(RegistrarManage),
         Command::FindingAccept(_)
+        | Command::QueryRuleAdd(_)
+        | Command::QueryRuleRemove(_)
         | Command::FailureNotify(_)
         | Command::InboxMailSend(_)
         | Command::DataRepair(_) => Some(ClusterOperate),

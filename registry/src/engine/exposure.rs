@@ -68,7 +68,7 @@ words! {
              data.",
         Cluster = "the cluster" =>
             "Nodes, the fingerprints of certificates and keys, the recovery key's public half, drills, accepted \
-             findings, and current failures.",
+             findings, current failures, and query rules with their reasons.",
         Ciphertext = "sealed values" =>
             "Only their length, and what they belong to.",
     }

@@ -70,6 +70,7 @@ declare! {
     REPOSITORY reveals Policies: none();
     BRANDING reveals Policies: none();
     PUBLIC_SETTINGS reveals Policies: none();
+    QUERY_RULE reveals Cluster: none();
     TLD reveals Policies: link("history", &JOURNAL, |_, it| vec![it.row])
         .link("import", &IMPORT, |_, it| list(it.import))
         .link("idn", &IDN_TABLE, |_, it| list(it.policy.idn.iter().map(|table| table.digest)));

@@ -41,7 +41,7 @@ use crate::{
     public,
     registrar::{BulkMove, Registrar},
     reports,
-    repository::{Repository, public_settings::PublicSettings},
+    repository::{Repository, public_settings::PublicSettings, query_rules::StoredQueryRule},
     tld::{
         LabelEntry, LabelHistoryKey, ListChange, ListEntry, ListPart, PolicyDraft, Tld, branding::Branding,
     },
@@ -60,6 +60,8 @@ pub const REPOSITORY: Table<u8, Repository> = Table::new(1, "repository").public
 pub const BRANDING: Table<u8, Branding> = Table::new(99, "branding").public();
 /// The only key is 0.
 pub const PUBLIC_SETTINGS: Table<u8, PublicSettings> = Table::new(248, "public_settings").public();
+/// A network as text → its rule for public queries.
+pub const QUERY_RULE: Table<String, StoredQueryRule> = Table::new(249, "query_rule").public();
 pub const TLD: Table<DomainName, Tld> = Table::new(2, "tld").public();
 /// Reserved and blocked labels: (TLD number, label).
 pub const LABEL_ENTRY: Table<(TldId, String), LabelEntry> = Table::new(3, "mark").public();

@@ -28,6 +28,7 @@ pub(super) const DERIVATIONS: &[Derivation] = &[
     Derivation::copy(IDN_SOURCE.meta()),
     Derivation::map(REPOSITORY.meta(), REPOSITORY.meta(), settings::repository_row),
     Derivation::map(TLD.meta(), TLD.meta(), settings::tld_row),
+    Derivation::map(QUERY_RULE.meta(), QUERY_RULE.meta(), settings::query_rule_row),
     Derivation::map(IDN_STATE.meta(), IDN_STATE.meta(), label::idn_state_row),
     Derivation::map(IDN_LABEL.meta(), IDN_LABEL.meta(), label::idn_label_row),
     Derivation::map(VARIANT_SET.meta(), VARIANT_SET.meta(), label::variant_set_row),

@@ -1,11 +1,14 @@
-//! The repository and the TLDs. An edge has them in their own tables and types, with a default in place of each private
-//! value. So the code that finds a name's TLD and checks its label is the same at every node.
+//! The repository, the query rules and the TLDs. An edge has them in their own tables and types, with a default in place of
+//! each private value. So the code that finds a name's TLD and checks its label is the same at every node.
 
 use super::derivation::{DerivedRow, Deriver, encode};
 use crate::{
     Timestamp,
-    engine::tables::{REPOSITORY, TLD},
-    repository::{Repository, RepositorySettings},
+    engine::tables::{QUERY_RULE, REPOSITORY, TLD},
+    repository::{
+        Repository, RepositorySettings,
+        query_rules::{QueryRule, StoredQueryRule},
+    },
     tld::{LabelPattern, Policy, Tld},
 };
 use storage::{RawKey, Read};
@@ -16,6 +19,18 @@ pub(super) fn repository_row(deriver: &Deriver<'_>, key: &RawKey) -> DerivedRow 
 
 pub(super) fn tld_row(deriver: &Deriver<'_>, key: &RawKey) -> DerivedRow {
     encode(deriver.db.get(&TLD, &key.parse()?)?.map(public_tld))
+}
+
+pub(super) fn query_rule_row(deriver: &Deriver<'_>, key: &RawKey) -> DerivedRow {
+    encode(deriver.db.get(&QUERY_RULE, &key.parse()?)?.map(public_query_rule))
+}
+
+fn public_query_rule(StoredQueryRule { rule, reason: _ }: StoredQueryRule) -> StoredQueryRule {
+    let QueryRule { network, services, is_blocked, rate, quota, until } = rule;
+    StoredQueryRule {
+        rule: QueryRule { network, services, is_blocked, rate, quota, until },
+        reason: String::new(),
+    }
 }
 
 fn public_repository(repository: Repository) -> Repository {

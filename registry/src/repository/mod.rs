@@ -3,6 +3,7 @@
 //! It also says whether this is a sandbox, and what follows a restore. It may not know the jobs that ask.
 
 pub mod public_settings;
+pub mod query_rules;
 pub mod restore_hold;
 mod retention;
 mod sandbox;

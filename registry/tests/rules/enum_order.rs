@@ -392,6 +392,8 @@ pinned! { commands Command {
     FailureNotify = Command::FailureNotify(Box::default()),
     ServiceNamesSet = Command::ServiceNamesSet(registry::tld::ServiceNamesSet::default()),
     PublicSettingsSet = Command::PublicSettingsSet(Box::default()),
+    QueryRuleAdd = crate::cluster::query_rules::block("192.0.2.0/24", None),
+    QueryRuleRemove = crate::cluster::query_rules::remove("192.0.2.0/24"),
 } }
 
 pinned! { number_series NumberSeries {

@@ -68,6 +68,7 @@ pub(super) fn read_permissions(command: &Command) -> &'static [Permission] {
         | Command::DestinationSet(_)
         | Command::MaintenanceSet(_)
         | Command::FindingAccept(_)
+        | Command::QueryRuleAdd(_)
         | Command::TmchTrustSet(_)
         | Command::RecoveryKeySet(_)
         | Command::KeyRetire(_)

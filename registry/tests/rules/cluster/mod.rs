@@ -5,6 +5,7 @@ mod failures;
 mod lost_changes;
 pub mod node_ids;
 pub mod public_settings;
+pub mod query_rules;
 pub mod skipped_numbers;
 mod test_clock;
 mod upgrade;

@@ -299,6 +299,8 @@ fn random_histories_reach_every_command() {
         crate::key_rotation::recovery_key_sample(),
         crate::tld::own_names::service_names_sample(),
         crate::cluster::public_settings::sample(),
+        crate::cluster::query_rules::adding_sample(),
+        crate::cluster::query_rules::removal_sample(),
     ] {
         guards.try_out(&view, &sample);
         done.insert(sample.request.command.name().into(), 1);

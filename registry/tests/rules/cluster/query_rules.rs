@@ -1,0 +1,89 @@
+//! Tests the stored blocks, rates and quotas of networks.
+
+use crate::fixture::*;
+use registry::{
+    Actor, Command, Outcome, Refusal, StampedRequest, Timestamp,
+    repository::query_rules::{self, QueryRule, QueryRuleAdd, QueryRuleRemove, QueryService},
+};
+use storage::View;
+
+const NETWORK: &str = "192.0.2.0/24";
+
+pub fn block(network: &str, until: Option<Timestamp>) -> Command {
+    let rule = QueryRule {
+        network: network.parse().unwrap(),
+        services: QueryService::ALL.into(),
+        is_blocked: true,
+        rate: None,
+        quota: None,
+        until,
+    };
+    Command::QueryRuleAdd(QueryRuleAdd { rule })
+}
+
+pub fn remove(network: &str) -> Command {
+    Command::QueryRuleRemove(QueryRuleRemove { network: network.parse().unwrap() })
+}
+
+fn because(reason: &str) -> Actor {
+    operator().with_reason(reason)
+}
+
+fn stored(view: &View) -> Vec<String> {
+    let all = query_rules::all(view).unwrap();
+    all.iter().map(|it| format!("{} {}", it.rule.network, it.reason)).collect()
+}
+
+/// A command that succeeds, with the state before it.
+fn sample_of(command: Command) -> (View, StampedRequest) {
+    let fixture = Fixture::new();
+    fixture.done(&because("scraper"), block(NETWORK, None));
+    let view = fixture.view();
+    let request = fixture.request(&because("sample"), command);
+    assert!(matches!(fixture.send(&request), Outcome::Done(_)));
+    (view, StampedRequest { at: fixture.now(), request: request.into() })
+}
+
+pub fn adding_sample() -> (View, StampedRequest) {
+    sample_of(block("2001:db8::/48", None))
+}
+
+pub fn removal_sample() -> (View, StampedRequest) {
+    sample_of(remove(NETWORK))
+}
+
+#[test]
+fn a_network_has_one_rule_which_only_staff_set_and_remove() {
+    let fixture = Fixture::new();
+    assert_eq!(fixture.refused(&ALPHA, block(NETWORK, None)), Refusal::NotOperator);
+    assert_eq!(fixture.refused(&because(""), block(NETWORK, None)), Refusal::ReasonMissing);
+
+    fixture.done(&because("first"), block(NETWORK, None));
+    fixture.done(&because("second"), block(NETWORK, None));
+    assert_eq!(stored(&fixture.view()), ["192.0.2.0/24 second"]);
+
+    assert_eq!(fixture.refused(&ALPHA, remove(NETWORK)), Refusal::NotOperator);
+    fixture.done(&operator(), remove(NETWORK));
+    assert!(matches!(fixture.refused(&operator(), remove(NETWORK)), Refusal::NotFound { .. }));
+}
+
+#[test]
+fn a_new_rule_removes_those_that_have_ended_but_a_repeat_does_not() {
+    let fixture = Fixture::new();
+    fixture.done(&because("lasting"), block(NETWORK, None));
+    fixture.done(&because("brief"), block("10.0.0.0/8", Some(fixture.now().plus_ms(1000))));
+    fixture.advance(1000);
+
+    fixture.done(&because("lasting"), block(NETWORK, None));
+    assert_eq!(stored(&fixture.view()).len(), 2);
+    fixture.done(&because("new"), block("2001:db8::/48", None));
+    assert_eq!(stored(&fixture.view()), ["192.0.2.0/24 lasting", "2001:db8::/48 new"]);
+}
+
+#[test]
+fn an_edge_has_a_rule_without_its_reason() {
+    let fixture = Fixture::new();
+    fixture.done(&because("a complaint by Ada"), block(NETWORK, None));
+    let edge = registry::public::copy_of(&fixture.view()).unwrap();
+    assert_eq!(stored(&edge.view()), ["192.0.2.0/24 "]);
+}
