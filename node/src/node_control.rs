@@ -191,6 +191,10 @@ impl NodeControl for NodeController {
         self.fleet.cluster_load(only).await
     }
 
+    async fn traffic(&self) -> Vec<operations::MemberTraffic> {
+        self.fleet.traffic().await
+    }
+
     async fn epp_endpoint(&self) -> Option<operations::EppEndpoint> {
         crate::epp_connections::endpoint(&self.file, self.cluster.id()).await
     }

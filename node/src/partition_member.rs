@@ -186,6 +186,7 @@ pub struct PartitionMember {
     /// The section with the public services of the process.
     pub public: NodeSection,
     pub public_metrics: net::Metrics,
+    pub limiters: net::QueryLimiters,
     /// The status port of the process reads it too.
     pub readiness: Arc<crate::health::Readiness>,
     /// Only the first partition shares the ACME challenges of the process.

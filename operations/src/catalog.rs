@@ -14,6 +14,10 @@ catalog! {
     Query "cluster/status" => ShowClusterStatus -> ClusterStatus, [ClusterRead];
     Query "cluster/digest" => CompareDigests -> DigestReport, [ClusterRead];
     Query "cluster/trace" => TraceWrite -> WriteTrace, [ClusterRead];
+    Query "cluster/traffic" => ShowTraffic -> ClusterTraffic, [ClusterRead];
+    Mutation "query-rule/add" => AddQueryRule -> QueryRuleAdded, [ClusterOperate];
+    Mutation "query-rule/remove" => RemoveQueryRule -> Receipt, [ClusterOperate];
+    Query "query-rule/list" => ListQueryRules -> Vec<QueryRuleView>, [ClusterRead];
     Query "doctor/run" => RunDoctor -> DoctorReport, [ClusterRead];
     Mutation "doctor/accept" => AcceptFinding -> Receipt, [ClusterOperate];
     Mutation "doctor/reopen" => ReopenFinding -> Receipt, [ClusterOperate];

@@ -164,6 +164,11 @@ pub trait NodeControl: Send + Sync {
         ClusterLoad::default()
     }
 
+    /// The public queries of each member.
+    async fn traffic(&self) -> Vec<crate::MemberTraffic> {
+        Vec::new()
+    }
+
     /// `None` if this node doesn't serve EPP.
     async fn epp_endpoint(&self) -> Option<EppEndpoint> {
         None

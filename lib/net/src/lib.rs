@@ -40,7 +40,9 @@ pub use listener::{
 pub use metrics::{CloseReason, CommandMetrics, Metrics, ResponseMetrics, Service};
 pub use network_access_list::AccessList;
 pub use partitions::{Backends, PARTITIONS_MAX, PartitionSet, Partitions, Route, Routes, Selection};
-pub use rate_limit::{QueryRates, RateLimit, RateLimiter};
+pub use rate_limit::{
+    NetworkRule, NetworkTraffic, QueryLimiters, QueryRates, RateLimit, RateLimiter, enclosing_network,
+};
 pub use shutdown::{Shutdown, ShutdownTrigger, shutdown};
 pub use throttle_table::ThrottleTable;
 pub use transfer_time::transfer_time;

@@ -34,7 +34,7 @@ use crate::{
     metrics::{CloseReason, Metrics, OpenConnection, Service},
     network_access_list::AccessList,
     proxy_protocol,
-    rate_limit::{QueryRates, RateLimiter},
+    rate_limit::RateLimiter,
     shutdown::Shutdown,
 };
 
@@ -184,7 +184,7 @@ pub struct Listener {
     service: Service,
     limits: ListenerLimits,
     access: Arc<AccessList>,
-    rate_limiter: Arc<RateLimiter>,
+    rate_limiter: Option<Arc<RateLimiter>>,
     metrics: Metrics,
 }
 
@@ -209,27 +209,24 @@ impl Listener {
             sockopt::set_tcp_cork(&tcp, true).map_err(|cause| failed(cause.into()))?;
         }
 
-        let access = Arc::new(AccessList::default());
-        let rate_limiter = Arc::new(RateLimiter::new(Arc::clone(&access), QueryRates::default()));
-        Ok(Listener { tcp, address, service, limits, access, rate_limiter, metrics })
+        Ok(Listener { tcp, address, service, limits, access: Arc::default(), rate_limiter: None, metrics })
     }
 
-    /// Adds rules for networks and limits on their queries.
+    /// Adds the proxies, and the networks that may not connect.
     #[must_use]
-    pub fn with_access(self, access: Arc<AccessList>, queries: QueryRates) -> Listener {
-        let rate_limiter = Arc::new(RateLimiter::new(Arc::clone(&access), queries));
-        Listener { access, rate_limiter, ..self }
+    pub fn with_access(self, access: Arc<AccessList>) -> Listener {
+        Listener { access, ..self }
     }
 
-    /// Counts queries together with another listener of the same service.
+    /// Adds limits on queries.
     #[must_use]
     pub fn with_rate_limiter(self, rate_limiter: Arc<RateLimiter>) -> Listener {
-        Listener { rate_limiter, ..self }
+        Listener { rate_limiter: Some(rate_limiter), ..self }
     }
 
-    /// The query limits. The service counts its queries there.
+    /// The query limits, or else a new limiter without any. The service counts its queries there.
     pub fn rate_limiter(&self) -> Arc<RateLimiter> {
-        Arc::clone(&self.rate_limiter)
+        self.rate_limiter.clone().unwrap_or_default()
     }
 
     /// The address it listens on. If port 0 was requested, this has the port that the system chose.

@@ -10,8 +10,6 @@ pub struct AccessList {
     pub proxies: Vec<IpNet>,
     /// Their connections are closed at once.
     pub refused: Vec<IpNet>,
-    /// They may send any number of queries.
-    pub unlimited: Vec<IpNet>,
 }
 
 impl AccessList {
@@ -21,10 +19,6 @@ impl AccessList {
 
     pub(crate) fn is_refused(&self, address: IpAddr) -> bool {
         contains(&self.refused, address)
-    }
-
-    pub(crate) fn is_unlimited(&self, address: IpAddr) -> bool {
-        contains(&self.unlimited, address)
     }
 }
 

@@ -9,8 +9,8 @@ use std::{
 };
 
 use net::{
-    AccessList, ClientTimeouts, Listener, ListenerLimits, Metrics, Peer, PlainTcp, QueryRates, Service,
-    Shutdown, ShutdownTrigger, shutdown,
+    AccessList, ClientTimeouts, Listener, ListenerLimits, Metrics, Peer, PlainTcp, Service, Shutdown,
+    ShutdownTrigger, shutdown,
 };
 use prometheus_client::registry::Registry;
 use tokio::{
@@ -177,9 +177,8 @@ async fn a_proxy_names_the_client_and_refused_networks_stay_out() {
     let access = AccessList {
         proxies: vec!["127.0.0.1/32".parse().unwrap()],
         refused: vec!["192.0.2.0/24".parse().unwrap()],
-        ..AccessList::default()
     };
-    let listener = bind(limits()).await.with_access(Arc::new(access), QueryRates::default());
+    let listener = bind(limits()).await.with_access(Arc::new(access));
     let address = listener.address();
     let (_trigger, shutdown) = shutdown();
     let named = |mut stream: TcpStream, peer: Peer, _: Shutdown| async move {
@@ -213,7 +212,7 @@ async fn a_signer_on_the_address_of_a_proxy_needs_no_header() {
     let metrics = Metrics::register(&mut Registry::default());
     let listener =
         Listener::bind("127.0.0.1:0".parse().unwrap(), Service::Dns, limits(), metrics).await.unwrap();
-    let listener = listener.with_access(Arc::new(access), QueryRates::default());
+    let listener = listener.with_access(Arc::new(access));
     let address = listener.address();
     let (_trigger, shutdown) = shutdown();
     let describe = |mut stream: TcpStream, peer: Peer, _: Shutdown| async move {

@@ -8,11 +8,13 @@ mod registrar_load;
 mod reports;
 mod status;
 mod trace;
+mod traffic;
 
 pub use metrics::FleetCollector;
 pub use orders::ORDER_REQUEST;
 pub use registrar_load::LOAD_REQUEST;
 pub use trace::TRACE_REQUEST;
+pub use traffic::{QueryCounts, TRAFFIC_REQUEST};
 
 use crate::{
     consensus::RaftNode,
@@ -35,6 +37,7 @@ pub struct Fleet {
     file: ClusterFile,
     bootstrap: BootstrapManifest,
     own_certificate: net::Fingerprint,
+    queries: QueryCounts,
     state: Mutex<FleetState>,
 }
 
@@ -46,16 +49,15 @@ struct FleetState {
 }
 
 impl Fleet {
-    /// `metrics` counts the public queries.
     pub fn start(
         tasks: &mut JoinSet<()>,
         file: &ClusterFile,
         bundle: &NodeBundle,
         jobs: &Jobs,
         drills: &Arc<DrillRunner>,
-        metrics: &net::Metrics,
+        queries: QueryCounts,
     ) -> Arc<Fleet> {
-        let query_rates = QueryRates::new(metrics.clone());
+        let query_rates = QueryRates::new(queries.metrics.clone());
         let load_rates = LoadRates::new(jobs.cluster.counters().cloned().unwrap_or_default());
         let fleet = Arc::new(Fleet {
             cluster: jobs.cluster.clone(),
@@ -64,6 +66,7 @@ impl Fleet {
             file: file.clone(),
             bootstrap: bundle.manifest.clone(),
             own_certificate: net::Fingerprint::of(bundle.credentials.certificate()),
+            queries,
             state: Mutex::new(FleetState {
                 query_rates,
                 load_rates,

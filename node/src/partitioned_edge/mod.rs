@@ -64,11 +64,13 @@ async fn serve(
     registry.register_collector(Box::new(job_registry.clone()));
     let secrets: Vec<String> = bundles.iter().flatten().map(servers::public::cursor_secret).collect();
     let challenges = ChallengeExchange::new(first, node);
+    let limiters = net::QueryLimiters::default();
     let dependencies = QueryDependencies {
         partitions: table.partitions.clone(),
         files: clusters,
         node,
         metrics: metrics.clone(),
+        limiters: limiters.clone(),
         node_metrics,
         job_registry,
         hangups: certificates::listen_for_sighup(demo)?,
@@ -104,6 +106,7 @@ async fn serve(
             index,
             public: first.nodes[&node].clone(),
             public_metrics: metrics.clone(),
+            limiters: limiters.clone(),
             readiness: readiness[index].clone(),
             challenges: (index == 0).then(|| challenges.clone()),
             stop: stop.clone(),

@@ -6,7 +6,7 @@ use crate::{
     doctor::{OBSERVATION_REQUEST, Observer},
     drills::{DRILL_REQUEST, DrillRunner},
     epp_connections::{self, EPP_SESSIONS_REQUEST},
-    fleet::{Fleet, LOAD_REQUEST, ORDER_REQUEST, TRACE_REQUEST},
+    fleet::{Fleet, LOAD_REQUEST, ORDER_REQUEST, TRACE_REQUEST, TRAFFIC_REQUEST},
     jobs::{
         Jobs,
         cluster_job_status::{JOB_STATUS_REQUEST, job_status},
@@ -26,6 +26,7 @@ const REQUESTS_TO_EDGES: &[u8] = &[
     OBSERVATION_REQUEST,
     ORDER_REQUEST,
     TRACE_REQUEST,
+    TRAFFIC_REQUEST,
     raft::EDGE_REQUEST,
     raft::HEALTH_REQUEST,
 ];
@@ -77,6 +78,7 @@ pub fn register_handler(
                 Some(&raft::HEALTH_REQUEST) => Ok(fleet.handle_health_request(role, &request)?),
                 Some(&ORDER_REQUEST) => Ok(fleet.handle_order(&request).await?),
                 Some(&TRACE_REQUEST) => Ok(fleet.handle_trace_request(&request).await?),
+                Some(&TRAFFIC_REQUEST) => Ok(fleet.handle_traffic_request(role)),
                 Some(&LOAD_REQUEST) => Ok(fleet.handle_load_request(&request)?),
                 Some(&OBSERVATION_REQUEST) => Ok(observer.handle_request(&request).await?),
                 Some(&JOB_STATUS_REQUEST) => Ok(job_status(&job_registry)),

@@ -12,8 +12,7 @@ use config::{AccessConfig, ClusterFile};
 use http_body_util::Full;
 use hyper::{Method, Request, Response, StatusCode, Uri, body::Incoming, header, service::service_fn};
 use net::{
-    AccessList, BindError, ClientTimeouts, Listener, ListenerLimits, Metrics, Peer, PlainTcp, QueryRates,
-    Service,
+    AccessList, BindError, ClientTimeouts, Listener, ListenerLimits, Metrics, Peer, PlainTcp, Service,
     http_connection::{ConnectionMetrics, HttpLimits},
 };
 use prometheus_client::{metrics::gauge::ConstGauge, registry::Registry};
@@ -134,7 +133,7 @@ pub async fn open(
     let listener = Listener::bind(address, Service::Status, LIMITS, metrics.clone()).await?;
     // The other lists are for the public services.
     let proxies = AccessList { proxies: access.proxies.clone(), ..AccessList::default() };
-    let listener = listener.with_access(Arc::new(proxies), QueryRates::default());
+    let listener = listener.with_access(Arc::new(proxies));
     Ok(serve(listener, Arc::new(Endpoint { registry, metrics, pages, access: access.clone() })))
 }
 

@@ -164,7 +164,7 @@ async fn serve_until_stopped(context: &StartContext<'_>) -> Result<AfterStop, Fa
 
     // The sockets are bound before the jobs start, so that no job begins on a node that can't be administered.
     let admin = AdminListeners::bind(file, bundle, context.socket_dir).await?;
-    let NodeParts { jobs, services, backups, challenges, command_log, mut restarts } =
+    let NodeParts { jobs, services, backups, challenges, command_log, mut restarts, limiters } =
         parts::start(&mut tasks, context, &cluster, key_ring, &faults, &accounts, &mut metrics)?;
 
     // Operators are served before the node is ready, so that they can see what it waits for.
@@ -176,6 +176,7 @@ async fn serve_until_stopped(context: &StartContext<'_>) -> Result<AfterStop, Fa
     let dependencies = ServerDependencies {
         services,
         metrics: metrics.net,
+        limiters,
         node_metrics: metrics.node,
         hangups,
         challenges,

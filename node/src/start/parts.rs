@@ -15,7 +15,7 @@ use crate::{
     duties,
     fatal_error::FatalError,
     fault_injection::{self, FaultInjector},
-    fleet::Fleet,
+    fleet::{Fleet, QueryCounts},
     health::{Drain, Readiness},
     jobs::{DataChecker, DnsChecks, Elections, Jobs, mail_delivery, stripe_account},
     keys::KeyRing,
@@ -57,6 +57,7 @@ pub struct NodeParts {
     pub command_log: Option<CommandLog>,
     /// A message here is a drill's request to stop gracefully and start again.
     pub restarts: mpsc::UnboundedReceiver<()>,
+    pub limiters: net::QueryLimiters,
 }
 
 /// Starts each part after those that it uses. Their work runs in `tasks`.
@@ -91,12 +92,9 @@ pub fn start(
     let challenges = challenge_exchange(context);
     let observer = Observer::new(file, &jobs, &backups, mail.clone(), command_log.clone(), stripe.clone());
 
-    // The public queries of a partition are counted by the edge, whose servers answer them.
-    let query_metrics = match context.partition {
-        Some(member) => &member.public_metrics,
-        None => &metrics.net,
-    };
-    let fleet = Fleet::start(tasks, file, bundle, &jobs, &drills, query_metrics);
+    let queries = query_counts(context, &metrics.net);
+    let limiters = queries.limiters.clone();
+    let fleet = Fleet::start(tasks, file, bundle, &jobs, &drills, queries);
 
     // Now all parts exist that Prometheus, other nodes and operators ask.
     metrics.register_local_collectors(&jobs, &fleet);
@@ -108,7 +106,23 @@ pub fn start(
         tasks.spawn(AutomaticUpgrade { jobs: jobs.clone(), fleet, backups: backups.clone() }.run());
     }
 
-    Ok(NodeParts { jobs, services, backups, challenges, command_log, restarts })
+    Ok(NodeParts { jobs, services, backups, challenges, command_log, restarts, limiters })
+}
+
+/// The public queries of a partition are counted by the edge, whose servers answer them.
+fn query_counts(context: &StartContext<'_>, own_metrics: &net::Metrics) -> QueryCounts {
+    match context.partition {
+        Some(member) => QueryCounts {
+            metrics: member.public_metrics.clone(),
+            limiters: member.limiters.clone(),
+            follows_rules: member.index == 0,
+        },
+        None => QueryCounts {
+            metrics: own_metrics.clone(),
+            limiters: net::QueryLimiters::default(),
+            follows_rules: true,
+        },
+    }
 }
 
 /// Starts the jobs of a voter or standby, apart from its backups.

@@ -49,6 +49,7 @@ words! {
         SealingKey = "encryption key",
         RecoveryKey = "recovery key",
         Finding = "finding",
+        QueryRule = "query rule",
         Maintenance = "maintenance",
         Seller = "invoice details",
         Invoice = "invoice",

@@ -9,12 +9,16 @@ use registry::{
     auth::approval::ApprovalSettings,
     crypto::keys::{EpochStage, KeyEpoch},
     engine::tables::{
-        ACCEPTED_FINDING, APPROVAL_SETTINGS, BRANDING, KEY_EPOCH, MAINTENANCE, PUBLIC_SETTINGS, RECOVERY_KEY,
-        REPOSITORY,
+        ACCEPTED_FINDING, APPROVAL_SETTINGS, BRANDING, KEY_EPOCH, MAINTENANCE, PUBLIC_SETTINGS, QUERY_RULE,
+        RECOVERY_KEY, REPOSITORY,
     },
     notices::{Impact, MaintenancePlan},
     registrar::WriteBudget,
-    repository::{Repository, RepositorySettings, public_settings::PublicSettings},
+    repository::{
+        Repository, RepositorySettings,
+        public_settings::PublicSettings,
+        query_rules::{QueryRule, StoredQueryRule},
+    },
     tld::branding::{Branding, Logo},
     types::dnssec::hex,
 };
@@ -28,6 +32,9 @@ pub(super) fn compare(all: &mut Collector<'_>) -> Result<(), StorageError> {
     }
     for row in all.rows.of(&PUBLIC_SETTINGS)? {
         all.setting(ComparedKind::Settings, "", &row, |it| Ok(public(&it.cloned().unwrap_or_default())))?;
+    }
+    for row in all.rows.of(&QUERY_RULE)? {
+        all.record(ComparedKind::QueryRule, &row.key, &row, query_rule)?;
     }
     for row in all.rows.of(&APPROVAL_SETTINGS)? {
         all.setting(ComparedKind::ApprovalSettings, "", &row, approval_settings)?;
@@ -103,6 +110,18 @@ pub(super) fn public(settings: &PublicSettings) -> Vec<Field> {
     ];
     fields.extend(settings.rates_by_name().map(|(name, rate)| Field::text(name, rate)));
     fields
+}
+
+fn query_rule(stored: &StoredQueryRule) -> Fields {
+    let QueryRule { network: _, services, is_blocked, rate, quota, until } = &stored.rule;
+    Ok(vec![
+        Field::list("services", services),
+        Field::switch("block", *is_blocked),
+        Field::optional("rate", *rate).if_empty(EmptyMeaning::Default),
+        Field::optional("quota", *quota),
+        Field::time("end", *until).if_empty(EmptyMeaning::Never),
+        Field::text("reason", &stored.reason),
+    ])
 }
 
 fn approval_settings(settings: Option<&ApprovalSettings>) -> Fields {

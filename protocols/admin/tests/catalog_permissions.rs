@@ -86,6 +86,8 @@ fn requests(route: &str, fixture: &Fixture) -> Vec<Value> {
         "keys/retire" => vec![json!({"now": true})],
         "registrar/create" | "registrar/set-password" => vec![json!({"password": "alpha-secret"})],
         "registrar/onboard" => vec![json!({"handle": "delta", "name": "Delta", "password": "alpha-secret"})],
+        "query-rule/add" => vec![json!({"network": "192.0.2.0/24", "block": true})],
+        "query-rule/remove" => vec![json!({"network": "192.0.2.0/24"})],
         "doctor/accept" => vec![json!({"id": "backup"})],
         "registrar/update" => vec![json!({"allow_from_anywhere": true}), json!({"name": "Alpha"})],
         "registrar/move-all" => vec![json!({"from": "alpha", "to": "beta"})],

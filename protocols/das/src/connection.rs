@@ -139,7 +139,7 @@ impl<W: AsyncRead + AsyncWrite + Unpin, B: Backend> Connection<'_, W, B> {
 
     fn compose(&mut self, current: PartitionSet, lines: Lines) -> Result<(), StorageError> {
         let Connection { context, format, rate_limit, buffer, out, key_buffer, views, .. } = self;
-        let is_limited = rate_limit.is_limited() && rate_limit.take(buffer.batch_len()).is_err();
+        let is_limited = rate_limit.take(buffer.batch_len()).is_err();
 
         let mut das = BatchLookup::new(context, views, current);
         let mut counts = StatusCounts::default();

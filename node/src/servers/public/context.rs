@@ -9,7 +9,7 @@ use crate::{
 };
 use command_log::CommandLog;
 use config::{ClusterFile, NodeSection};
-use net::{BindError, Listener, Metrics, Partitions, Service, Shutdown};
+use net::{BindError, Listener, Metrics, Partitions, QueryLimiters, Service, Shutdown};
 use operations::Services;
 use std::{net::SocketAddr, sync::Arc};
 use tokio::signal::unix::Signal;
@@ -18,6 +18,7 @@ use tokio::signal::unix::Signal;
 pub struct ServerDependencies {
     pub services: Arc<Services>,
     pub metrics: Metrics,
+    pub limiters: QueryLimiters,
     pub node_metrics: NodeMetrics,
     /// The signals that reload the certificate, if they are handled.
     pub hangups: Option<Signal>,
@@ -39,6 +40,7 @@ pub struct QueryDependencies<'a> {
     /// This node's number in the first file.
     pub node: u64,
     pub metrics: Metrics,
+    pub limiters: QueryLimiters,
     pub node_metrics: NodeMetrics,
     pub job_registry: job::JobRegistry,
     pub hangups: Option<Signal>,
@@ -58,7 +60,12 @@ impl<'a> QueryDependencies<'a> {
     }
 
     pub(super) async fn listen(&self, service: Service, address: SocketAddr) -> Result<Listener, BindError> {
-        listener::bind(self.first_file(), self.node, service, address, self.metrics.clone()).await
+        let listener =
+            listener::bind(self.first_file(), self.node, service, address, self.metrics.clone()).await?;
+        Ok(match self.limiters.of(service) {
+            Some(limiter) => listener.with_rate_limiter(limiter.clone()),
+            None => listener,
+        })
     }
 }
 

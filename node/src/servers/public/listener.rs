@@ -1,7 +1,7 @@
 //! Binds the port of a public service, with the node's limits and access lists.
 
 use config::{AccessConfig, ClusterFile, LimitsConfig, ServiceLimits};
-use net::{AccessList, BindError, ClientTimeouts, Listener, ListenerLimits, Metrics, QueryRates, Service};
+use net::{AccessList, BindError, ClientTimeouts, Listener, ListenerLimits, Metrics, Service};
 use std::{net::SocketAddr, sync::Arc, time::Duration};
 
 /// Time from accept to the end of the TLS handshake.
@@ -28,7 +28,7 @@ pub async fn bind(
 ) -> Result<Listener, BindError> {
     let limits = service_limits(&file.memory_budget(node).limits, service);
     let listener = Listener::bind(address, service, listener_limits(limits), metrics).await?;
-    Ok(listener.with_access(Arc::new(access_list(&file.access)), query_rates(limits)))
+    Ok(listener.with_access(Arc::new(access_list(&file.access))))
 }
 
 fn service_limits(all: &LimitsConfig, service: Service) -> ServiceLimits {
@@ -54,12 +54,7 @@ fn listener_limits(limits: ServiceLimits) -> ListenerLimits {
 }
 
 fn access_list(config: &AccessConfig) -> AccessList {
-    let AccessConfig { proxies, refused, unlimited, metrics: _ } = config.clone();
-    AccessList { proxies, refused, unlimited }
-}
-
-fn query_rates(limits: ServiceLimits) -> QueryRates {
-    QueryRates { per_source: limits.queries_per_minute, per_network: limits.queries_per_minute_of_network }
+    AccessList { proxies: config.proxies.clone(), refused: config.refused.clone() }
 }
 
 pub fn seconds(number: u32) -> Duration {

@@ -4,6 +4,7 @@
 mod context;
 mod dns;
 mod epp;
+mod limit_follower;
 mod listener;
 mod panel;
 mod queries;
@@ -20,6 +21,7 @@ use crate::{
 };
 use config::{ClusterFile, NodeBundle, NodeSection};
 use context::ServerContext;
+use limit_follower::LimitFollower;
 use net::{Partitions, Shutdown};
 use registry::{Backend, reports::Counter};
 use settings_follower::SettingsFollower;
@@ -58,6 +60,7 @@ impl Servers {
             files: slice::from_ref(file),
             node,
             metrics: deps.metrics.clone(),
+            limiters: deps.limiters.clone(),
             node_metrics: deps.node_metrics.clone(),
             job_registry: jobs.job_registry.clone(),
             hangups: deps.hangups.take(),
@@ -107,6 +110,7 @@ impl Servers {
         let node = deps.node;
         let mut tasks = JoinSet::new();
 
+        tasks.spawn(LimitFollower::new(&deps).run(shutdown.clone()));
         let mut follower = SettingsFollower::new(&deps);
         queries::open_whois(&mut tasks, &deps, &mut follower, shutdown).await?;
         queries::open_das(&mut tasks, &deps, &follower, shutdown).await?;

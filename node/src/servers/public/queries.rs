@@ -12,7 +12,7 @@ use crate::{
     fatal_error::{FatalError, NodeResult},
 };
 use config::{NodeSection, TlsService};
-use net::{Partitions, PlainTcp, RateLimiter, Service, Shutdown, http_connection::ConnectionMetrics};
+use net::{Partitions, PlainTcp, Service, Shutdown, http_connection::ConnectionMetrics};
 use rdap::{DisclosureKeys, QueryKind, QueryObserver, RdapService};
 use registry::{Backend, DomainName, RegistrarId, reports::Counter};
 use std::{collections::BTreeMap, net::SocketAddr, sync::Arc};
@@ -69,7 +69,6 @@ pub async fn open_rdap(
 ) -> NodeResult {
     let section = deps.section();
     let mut services_by_url: BTreeMap<String, Vec<Arc<RdapService>>> = BTreeMap::new();
-    let mut rate_limiter: Option<Arc<RateLimiter>> = None;
 
     for endpoint in rdap_endpoints(section, certificates) {
         // Responses contain their base URL, so only endpoints with the same one can share their services.
@@ -79,13 +78,7 @@ pub async fn open_rdap(
         }
         let services = services_by_url[&base_url].clone();
 
-        // All endpoints use the limiter of the first, so that a client gains no queries by changing between them.
-        let mut listener = deps.listen(Service::Rdap, endpoint.address).await?;
-        match &rate_limiter {
-            Some(shared) => listener = listener.with_rate_limiter(shared.clone()),
-            None => rate_limiter = Some(listener.rate_limiter()),
-        }
-
+        let listener = deps.listen(Service::Rdap, endpoint.address).await?;
         let partitions = deps.partitions.clone();
         if let Some(certificate) = endpoint.certificate {
             let tls = certificate.rdap.clone();

@@ -1,7 +1,8 @@
 //! Runs a public service on a free port.
 
 use net::{
-    ClientTimeouts, Listener, ListenerLimits, Metrics, QueryRates, Service, Shutdown, ShutdownTrigger,
+    ClientTimeouts, Listener, ListenerLimits, Metrics, QueryRates, RateLimiter, Service, Shutdown,
+    ShutdownTrigger,
 };
 use prometheus_client::registry::Registry;
 use std::{net::SocketAddr, sync::Arc, time::Duration};
@@ -31,7 +32,9 @@ impl Server {
         };
         let any = "127.0.0.1:0".parse().unwrap();
         let listener = Listener::bind(any, service, limits, metrics.clone()).await.unwrap();
-        let listener = listener.with_access(Arc::default(), queries);
+        let limiter = Arc::new(RateLimiter::default());
+        limiter.configure(queries, Vec::new());
+        let listener = listener.with_rate_limiter(limiter);
 
         let address = listener.address();
         let (trigger, shutdown) = net::shutdown();
