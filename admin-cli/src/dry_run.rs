@@ -41,6 +41,7 @@ pub const EXCEPTIONS: [(&str, &[&str]); 12] = [
             "case download",
             "case statistics",
             "cluster can-stop",
+            "cluster traffic",
             "completion",
             "data check",
             "domain check",

@@ -118,6 +118,9 @@ enum Command {
     /// Maintenance that is announced to registrars.
     #[command(subcommand)]
     Maintenance(commands::notices::MaintenanceCommand),
+    /// Blocks, rates and quotas for networks in WHOIS, RDAP and DAS.
+    #[command(subcommand)]
+    QueryRule(commands::cluster::query_rules::QueryRuleCommand),
     /// Notices to registrars, in free text.
     #[command(subcommand)]
     Notice(commands::notices::NoticeCommand),
@@ -350,6 +353,7 @@ async fn run(cli: Cli) -> Result<CommandOutput, CliError> {
         Command::Branding(command) => command.run(target).await,
         Command::Settings(command) => command.run(target).await,
         Command::Maintenance(command) => command.run(target).await,
+        Command::QueryRule(command) => command.run(target).await,
         Command::Notice(command) => command.run(target).await,
         Command::Tld(command) => command.run(target).await,
         Command::Zone(command) => command.run(target).await,

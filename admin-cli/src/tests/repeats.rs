@@ -75,6 +75,7 @@ const EXCEPTIONS: [(&str, &[&str]); 3] = [
             "duty remove",
             "host delete",
             "maintenance cancel",
+            "query-rule remove",
             "registrar api-token revoke",
             "registrar delete",
             "registrar delete-webhook",

@@ -39,6 +39,7 @@ record-kind-branding = Erscheinungsbild
 record-kind-recovery-key = Wiederherstellungsschlüssel
 record-kind-encryption-key = Verschlüsselungsschlüssel
 record-kind-finding = Befund
+record-kind-query-rule = Abfrageregel
 record-kind-maintenance = Wartung
 record-kind-invoice-details = Rechnungsangaben
 record-kind-invoice = Rechnung

@@ -39,6 +39,7 @@ record-kind-branding = Identité visuelle
 record-kind-recovery-key = Clé de récupération
 record-kind-encryption-key = Clé de chiffrement
 record-kind-finding = Constat
+record-kind-query-rule = Règle de requêtes
 record-kind-maintenance = Maintenance
 record-kind-invoice-details = Informations de facturation
 record-kind-invoice = Facture

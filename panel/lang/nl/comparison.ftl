@@ -39,6 +39,7 @@ record-kind-branding = Huisstijl
 record-kind-recovery-key = Herstelsleutel
 record-kind-encryption-key = Versleutelingssleutel
 record-kind-finding = Bevinding
+record-kind-query-rule = Opvraagregel
 record-kind-maintenance = Onderhoud
 record-kind-invoice-details = Factuurgegevens
 record-kind-invoice = Factuur

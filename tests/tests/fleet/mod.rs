@@ -5,6 +5,7 @@ mod anycast_damping;
 mod drills;
 mod leadership;
 mod primaries;
+mod query_rules;
 mod rejoining;
 mod states;
 

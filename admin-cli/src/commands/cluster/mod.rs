@@ -8,6 +8,7 @@ mod key_files;
 mod known_nodes;
 mod maintenance;
 pub(crate) mod membership;
+pub(crate) mod query_rules;
 pub(crate) mod recover;
 pub(crate) mod rejoin_steps;
 pub(crate) mod replace_node;
@@ -15,6 +16,7 @@ pub(crate) mod sealing_keys;
 pub(crate) mod settings;
 pub(crate) mod status;
 mod trace;
+mod traffic;
 pub(crate) mod upgrade;
 
 use crate::{
@@ -83,6 +85,11 @@ pub enum ClusterCommand {
         namingo-admin cluster trace\n  \
         namingo-admin --node 3 cluster trace --json")]
     Trace,
+    /// Show the WHOIS, RDAP and DAS queries of each node, and the busiest networks.
+    ///
+    /// Nodes count these in memory, and keep no log of queries. `query-rule add` limits a network.
+    #[command(after_long_help = "Example:\n  namingo-admin cluster traffic")]
+    Traffic,
     /// Check that the other voters would elect a leader and commit without a node.
     ///
     /// Exits with 1 if stopping the node would stop writes. It changes nothing.
@@ -207,6 +214,7 @@ impl ClusterCommand {
             }
             ClusterCommand::Status { .. } => status::show(target).await,
             ClusterCommand::Trace => trace::run(target).await,
+            ClusterCommand::Traffic => traffic::run(target).await,
             ClusterCommand::CanStop { id } => maintenance::can_stop(target, id).await,
             ClusterCommand::Drain(request) => {
                 maintenance::render_drain(&target.client()?.call(&request).await?)

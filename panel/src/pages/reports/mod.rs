@@ -4,6 +4,7 @@
 
 pub mod activity;
 pub mod icann;
+pub mod query_rules;
 pub mod usage;
 
 use super::{billing::account_statement::month_name, domain::unicode};

@@ -1,5 +1,6 @@
 //! Who uses the registry: the registrars' load, and the public's queries now and in the last months.
 
+use super::query_rules;
 use crate::{
     components::{Block, Card, Cell, Chart, Column, Inline, Line, Page, Table, chart::Series},
     i18n::format_count,
@@ -24,12 +25,18 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let pause = Inline::Pause { text: ctx.t("pause"), other: ctx.t("go-on") };
     let rates = Card::new("rates", ctx.t("queries-now")).hint(ctx.t("queries-now-hint")).header_end(pause);
     let mut cards = vec![Block::from(rates.section(rates_table(&ctx, &cluster)))];
+    cards.push(query_rules::networks_card(&ctx).await?.into());
     if ctx.has_permission(Permission::RegistrarRead) {
         cards.push(load::card_of_all(&ctx).await?.into());
     }
 
     let live = Block::live(cards);
-    Ok(Page::new("usage", ctx.t("menu-usage")).block(live).block(ctx.blocking(months_card).await?).into())
+    let rules = query_rules::rules_card(&ctx).await?;
+    Ok(Page::new("usage", ctx.t("menu-usage"))
+        .block(live)
+        .block(rules)
+        .block(ctx.blocking(months_card).await?)
+        .into())
 }
 
 fn rates_table(ctx: &RequestContext, cluster: &ClusterStatus) -> Table {

@@ -4,5 +4,6 @@ mod certificate_upload;
 mod epp_log;
 mod fair_share;
 mod freeze;
+mod query_rules;
 mod staff_credentials;
 mod write_budgets;
