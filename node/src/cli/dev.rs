@@ -34,7 +34,7 @@ pub struct DevArgs {
     /// Directory for the data [env: NAMINGO_DATA_DIR] [default: data/dev]
     #[arg(long, value_name = "DIR")]
     data_dir: Option<PathBuf>,
-    /// Number to add to every port. Drills need ports below 32768.
+    /// Number to add to every port
     #[arg(long, value_name = "N", default_value_t = 0)]
     port_offset: u16,
     /// Stop the clock of a new registry at this time. `namingo-admin clock advance 45d` moves it.

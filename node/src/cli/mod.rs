@@ -125,6 +125,10 @@ impl Command {
             Command::Run(_) => DevMode::attach_to_parent(),
             _ => Ok(DevMode::Off),
         };
+        let _ports = match &self {
+            Command::Run(args) if !restart::downtime().is_zero() => Some(args.reserve_ports()),
+            _ => None,
+        };
         restart::wait_for_downtime();
 
         match self {

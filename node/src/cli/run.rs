@@ -4,7 +4,7 @@ use crate::{
     dev_mode::DevMode,
     fatal_error::{FatalError, NodeResult},
     partitioned_edge,
-    process::{stop_signal, systemd},
+    process::{port_reservation::PortReservation, stop_signal, systemd},
     start,
 };
 use clap::Args;
@@ -49,6 +49,16 @@ impl RunArgs {
         let id = self.id()?;
         self.warn_of_outdated_variable(id);
         start::run(&self.config(), id, socket_dir.as_deref(), dev_mode)
+    }
+
+    /// Reserves nothing if the node or its file is unknown: the start reports that.
+    pub fn reserve_ports(&self) -> PortReservation {
+        if let Some(id) = self.node_in_log()
+            && let Ok(file) = ClusterFile::load(&self.config())
+        {
+            return PortReservation::of_node(&file, id);
+        }
+        PortReservation::default()
     }
 
     /// The node that each line of the log names. An edge of several clusters has a number in each of them.

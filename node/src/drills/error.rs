@@ -120,11 +120,6 @@ pub enum HostError {
     NoPeers,
     #[error("its disk has {free_mib} MiB free, and {needed_mib} are needed")]
     DiskSpace { free_mib: u64, needed_mib: u64 },
-    #[error(
-        "it might not start again, because an outgoing connection can take its port {0}. Give it ports below \
-         net.ipv4.ip_local_port_range, as with a lower --port-offset, or list them in net.ipv4.ip_local_reserved_ports"
-    )]
-    EphemeralPort(u16),
     #[error("{path}: {cause}")]
     Io { path: PathBuf, cause: io::Error },
     #[error(transparent)]

@@ -6,6 +6,7 @@ pub(crate) mod logging;
 #[cfg(feature = "otlp")]
 mod otlp;
 pub(crate) mod panic_hook;
+pub(crate) mod port_reservation;
 pub(crate) mod restart;
 pub(crate) mod runtimes;
 pub(crate) mod settings;

@@ -25,6 +25,10 @@ pub fn command(down: Duration) -> Command {
 
 /// Waits for the time that the previous process has set.
 pub fn wait_for_downtime() {
+    thread::sleep(downtime());
+}
+
+pub fn downtime() -> Duration {
     let ms = env::var(DOWNTIME_VAR).ok().and_then(|ms| ms.parse().ok()).unwrap_or(0);
-    thread::sleep(Duration::from_millis(ms).min(FAULT_DURATION_MAX));
+    Duration::from_millis(ms).min(FAULT_DURATION_MAX)
 }

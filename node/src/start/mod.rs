@@ -35,7 +35,7 @@ use crate::{
     jobs::Jobs,
     keys::KeyRing,
     metrics::NodeMetrics,
-    process::{runtimes, settings, stop_signal, systemd},
+    process::{port_reservation::PortReservation, runtimes, settings, stop_signal, systemd},
     self_repair::SelfRepair,
     servers::{
         admin::AdminListeners,
@@ -75,6 +75,7 @@ pub fn run(config: &Path, id: u64, socket_dir: Option<&Path>, dev_mode: DevMode)
         dev_mode::isolate(&mut file, &mut bundle);
     }
 
+    let _ports = PortReservation::of_node(&file, id);
     settings::prepare(&file.limits);
     let serve_runtime = runtimes::serve()?;
     let raft_runtime = runtimes::consensus()?;

@@ -1,6 +1,5 @@
 //! The real node as the host of drills. [`crate::fault_injection`] has the faults themselves.
 
-mod ephemeral_ports;
 mod load_meter;
 mod state_damage;
 
@@ -116,15 +115,6 @@ impl LiveHost {
             }
             _ => Ok(()),
         }
-    }
-
-    fn ports(&self) -> Vec<u16> {
-        let section = &self.file.nodes[&self.cluster.id()];
-        let mut ports = Vec::new();
-        for (_, address) in section.listeners() {
-            ports.push(section.listen_address(&address).port());
-        }
-        ports
     }
 }
 
@@ -263,11 +253,6 @@ impl DrillHost for LiveHost {
     }
 
     fn ensure_fit_for(&self, fault: Fault) -> Result<(), HostError> {
-        if fault.ends_process()
-            && let Some(port) = ephemeral_ports::port_at_risk(&self.ports())
-        {
-            return Err(HostError::EphemeralPort(port));
-        }
         if fault == Fault::DamageState {
             self.state.ensure_repairable()?;
         }
