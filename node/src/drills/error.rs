@@ -43,11 +43,6 @@ pub enum DrillError {
          less busy"
     )]
     Unconfirmed(u64),
-    #[error(
-        "node {0} has another digest than the majority, so nothing was damaged; run \
-         `namingo-admin cluster status --digest`"
-    )]
-    DigestDiffers(u64),
     #[error("node {node} no longer has entry {index}, so the writes can't be checked; run the drill again")]
     LogPurged { node: u64, index: u64 },
     #[error(

@@ -56,8 +56,9 @@ impl Evidence {
     fn excuse(&self, node: u64, what: &Delay) -> Option<(u64, Disturbance)> {
         let suspects = [node].into_iter().chain(self.core_nodes.iter().copied());
         let mut disturbed = suspects.filter_map(|other| Some((other, *self.disturbances.get(&other)?)));
-        // A node that never comes back from its fault can't excuse itself by that.
-        disturbed.find(|found| *what != Delay::Recovery || *found != (node, Disturbance::Silent))
+        // A node that never comes back from its fault can't excuse itself by that, nor the others for not replacing it.
+        let is_about_victim = matches!(what, Delay::Recovery | Delay::Election);
+        disturbed.find(|found| !is_about_victim || *found != (node, Disturbance::Silent))
     }
 }
 
@@ -112,8 +113,10 @@ mod tests {
 
     #[test]
     fn a_node_that_hangs_after_its_fault_fails_the_drill() {
-        let problem = Problem::Delay { node: 2, what: Delay::Recovery };
-        let report = concluded(vec![Finding { problem, at_ms: None }], &[(2, Disturbance::Silent)]);
-        assert!(!report.passed && !report.not_run, "{report:?}");
+        for what in [Delay::Recovery, Delay::Election] {
+            let problem = Problem::Delay { node: 2, what };
+            let report = concluded(vec![Finding { problem, at_ms: None }], &[(2, Disturbance::Silent)]);
+            assert!(!report.passed && !report.not_run, "{report:?}");
+        }
     }
 }

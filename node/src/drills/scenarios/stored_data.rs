@@ -30,9 +30,7 @@ impl DrillRun {
         for node in self.plan.voters.clone() {
             self.scrub(node).await?;
         }
-        if let Some(node) = self.voter_with_other_digest().await? {
-            return Err(DrillError::DigestDiffers(node).into());
-        }
+        self.ensure_equal_states().await?;
         self.record_milestone(VERIFIED);
 
         let victim = self.begin_fault(Fault::DamageState, Target::Follower, FAULT).await?.first();

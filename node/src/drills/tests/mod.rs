@@ -71,6 +71,10 @@ async fn another_digest_after_a_repair_fails_the_drill_and_says_so() {
     let world = World::start(Shape { flaw: Some(Flaw::RepairsWrongly), ..QUICK }, 0);
     let report = drill(&world, DrillKind::DamagedDisk).await;
     assert!(has_failed_with(&report, "node 3 has another digest"), "{report:?}");
+
+    let next = drill(&world, DrillKind::DamagedDisk).await;
+    assert!(has_failed_with(&next, "node 3 has another digest"), "{next:?}");
+    assert!(next.affected_nodes.is_empty(), "nothing more is damaged: {next:?}");
 }
 
 #[tokio::test(start_paused = true)]
