@@ -94,6 +94,7 @@ impl NodeControl for NodeController {
     }
 
     async fn transfer_leader(&self, to: Option<u64>) -> Result<u64, ControlError> {
+        self.drills.ensure_leader_may_move().await?;
         let to = match to {
             Some(to) => self.cluster.transfer_leader(to).await.map(|()| to)?,
             None => self.cluster.hand_over().await?,

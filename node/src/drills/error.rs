@@ -27,6 +27,8 @@ pub enum DrillError {
 
     #[error("node {0} is running another drill; wait until `namingo-admin drill status` shows its result")]
     InProgress(u64),
+    #[error("a drill is running; wait until `namingo-admin drill status` shows its result")]
+    LeadershipInUse,
     #[error(
         "the leader has ended the drill, because node {0} did not answer for too long; run the drill again when \
          that machine is less busy"

@@ -93,6 +93,22 @@ impl DrillRunner {
         drill_results::running(&self.host.view()).is_ok_and(|drills| !drills.is_empty())
     }
 
+    /// Checks that staff may move the leadership. During a drill, that would falsify its verdict.
+    ///
+    /// # Errors
+    /// A drill is running.
+    pub async fn ensure_leader_may_move(&self) -> Result<(), DrillError> {
+        if !self.has_running_record() {
+            return Ok(());
+        }
+        // This node may not have applied the drill's end yet.
+        let view = self.current_view().await?;
+        self.ensure_no_drill(&view).map_err(|error| match error {
+            DrillError::InProgress(_) => DrillError::LeadershipInUse,
+            other => other,
+        })
+    }
+
     pub fn is_allowed(&self) -> bool {
         self.host.allows_drills()
     }

@@ -102,8 +102,12 @@ async fn a_second_drill_and_maintenance_wait_for_the_first() {
         assert!(matches!(refusal, Err(DrillError::InProgress(1))), "{refusal:?}");
     }
     assert!(!world.status().can_stop(3));
+    let observer = world.runner(1).unwrap();
+    let transfer = observer.ensure_leader_may_move().await;
+    assert!(matches!(transfer, Err(DrillError::LeadershipInUse)), "{transfer:?}");
 
     world.wait_until_calm().await;
+    observer.ensure_leader_may_move().await.unwrap();
     assert!(world.status().can_stop(3));
     let refusal = world.start_drill(4, DrillKind::KillLeader).await.unwrap();
     assert!(matches!(refusal, Err(DrillError::OnEdge)), "{refusal:?}");
