@@ -52,6 +52,7 @@ will-requester-open = Antragstellerkonto { $name } anlegen
 will-requester-token = Token des Antragstellers { $name } ersetzen
 will-role-change = Berechtigungen der Rolle { $name } festlegen
 will-rules-set = Einstellungen der Registry ändern
+will-query-rule-add = Abfrageregel für { $name } festlegen
 will-public-settings-set = Öffentliche Einstellungen ändern
 will-seller-set = Rechnungsangaben ändern
 will-subject-erase = Personenbezogene Daten von { $name } löschen

@@ -52,6 +52,7 @@ will-requester-open = Create the requester account { $name }
 will-requester-token = Replace the token of the requester { $name }
 will-role-change = Set the permissions of the role { $name }
 will-rules-set = Change the registry’s settings
+will-query-rule-add = Set the query rule for { $name }
 will-public-settings-set = Change the public settings
 will-seller-set = Change the invoice details
 will-subject-erase = Erase the personal data of { $name }

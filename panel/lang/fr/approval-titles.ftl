@@ -52,6 +52,7 @@ will-requester-open = Créer le compte de demandeur { $name }
 will-requester-token = Remplacer le jeton du demandeur { $name }
 will-role-change = Définir les autorisations du rôle { $name }
 will-rules-set = Modifier les paramètres du registre
+will-query-rule-add = Définir la règle de requêtes pour { $name }
 will-public-settings-set = Modifier les paramètres publics
 will-seller-set = Modifier les informations de facturation
 will-subject-erase = Effacer les données personnelles de { $name }

@@ -52,6 +52,7 @@ will-requester-open = Aanvragersaccount { $name } aanmaken
 will-requester-token = Token van aanvrager { $name } vervangen
 will-role-change = Rechten van de rol { $name } instellen
 will-rules-set = Instellingen van de registry wijzigen
+will-query-rule-add = Opvraagregel voor { $name } instellen
 will-public-settings-set = Openbare instellingen wijzigen
 will-seller-set = Factuurgegevens wijzigen
 will-subject-erase = Persoonsgegevens van { $name } wissen

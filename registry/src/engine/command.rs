@@ -515,7 +515,7 @@ commands! {
     PublicSettingsSet(Box<crate::repository::public_settings::PublicSettingsSet>) "public_settings_set" since 10, family Other,
         approval always, locks unrelated, loss setting, resend no, step_up never;
     QueryRuleAdd(crate::repository::query_rules::QueryRuleAdd) "query_rule_add" since 10, family Other,
-        approval never, locks unrelated, loss setting, resend no, step_up never;
+        approval query_rule, locks unrelated, loss setting, resend no, step_up never;
     QueryRuleRemove(crate::repository::query_rules::QueryRuleRemove) "query_rule_remove" since 10, family Other,
         approval never, locks unrelated, loss setting, resend no, step_up never;
 }

@@ -1,6 +1,7 @@
 //! Blocks, rates and quotas for the public queries of single networks. Each node's servers enforce them, so no rule of the
 //! registry depends on them. Edges have them without their reasons.
 
+use super::public_settings::PublicSettings;
 use crate::{
     CommandField, Refusal, Reply, RuleError, Timestamp,
     engine::{
@@ -42,6 +43,20 @@ pub struct QueryRule {
 impl QueryRule {
     pub fn has_ended(&self, at: Timestamp) -> bool {
         self.until.is_some_and(|until| until <= at)
+    }
+
+    /// Whether an address of the network may send more queries a minute than the default rates allow.
+    pub fn raises_a_rate(&self, defaults: &PublicSettings) -> bool {
+        let Some(rate) = self.rate else { return false };
+        let exceeds = |default: u32| default != 0 && (rate == 0 || rate > default);
+        self.services.iter().any(|service| {
+            let default = match service {
+                QueryService::Whois => defaults.whois,
+                QueryService::Rdap => defaults.rdap,
+                QueryService::Das => defaults.das,
+            };
+            exceeds(default.per_source) || exceeds(default.per_network)
+        })
     }
 }
 

@@ -1,6 +1,12 @@
 //! Tests the stored blocks, rates and quotas of networks.
 
-use crate::fixture::*;
+use crate::{
+    auth::{
+        four_eyes_approval::{approve, assert_waits, with_staff},
+        users::staff,
+    },
+    fixture::*,
+};
 use registry::{
     Actor, Command, Outcome, Refusal, StampedRequest, Timestamp,
     repository::query_rules::{self, QueryRule, QueryRuleAdd, QueryRuleRemove, QueryService},
@@ -86,4 +92,29 @@ fn an_edge_has_a_rule_without_its_reason() {
     fixture.done(&because("a complaint by Ada"), block(NETWORK, None));
     let edge = registry::public::copy_of(&fixture.view()).unwrap();
     assert_eq!(stored(&edge.view()), ["192.0.2.0/24 "]);
+}
+
+#[test]
+fn only_a_rate_above_the_default_waits_for_approval() {
+    let fixture = with_staff(Fixture::new());
+    let limit = |services: &[QueryService], rate: Option<u32>| {
+        let rule = QueryRule {
+            network: NETWORK.parse().unwrap(),
+            services: services.iter().copied().collect(),
+            is_blocked: false,
+            rate,
+            quota: Some(1_000_000),
+            until: None,
+        };
+        Command::QueryRuleAdd(QueryRuleAdd { rule })
+    };
+
+    fixture.done(&staff("ada"), block(NETWORK, None));
+    fixture.done(&staff("ada"), limit(&QueryService::ALL, None));
+    fixture.done(&staff("ada"), limit(&QueryService::ALL, Some(120)));
+    fixture.done(&staff("ada"), limit(&[QueryService::Rdap], Some(600)));
+    assert_waits(&fixture, limit(&QueryService::ALL, Some(121)));
+    approve(&fixture, limit(&[QueryService::Das], Some(0)));
+    assert_eq!(query_rules::all(&fixture.view()).unwrap()[0].rule.rate, Some(0));
+    fixture.done(&staff("ada"), remove(NETWORK));
 }
