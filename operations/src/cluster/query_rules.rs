@@ -211,3 +211,48 @@ fn rule_view(StoredQueryRule { rule, reason }: StoredQueryRule) -> QueryRuleView
         reason,
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn refused_field(block: bool, rate: Option<u32>, quota: Option<u32>) -> Option<String> {
+        let request = AddQueryRule {
+            network: "192.0.2.0/24".into(),
+            block,
+            rate,
+            quota,
+            services: Vec::new(),
+            until: None,
+            reason: "scraper".into(),
+        };
+        request.validate_limits().err().map(|error| error.reason)
+    }
+
+    #[test]
+    fn a_rule_either_blocks_or_has_a_usable_limit() {
+        assert_eq!(refused_field(true, None, None), None);
+        assert_eq!(refused_field(false, Some(0), Some(1)), None);
+        assert_eq!(refused_field(false, Some(RATE_MAX), None), None);
+        assert_eq!(refused_field(false, None, None).as_deref(), Some("block"));
+        assert_eq!(refused_field(true, None, Some(1)).as_deref(), Some("block"));
+        assert_eq!(refused_field(false, Some(RATE_MAX + 1), None).as_deref(), Some("rate"));
+        assert_eq!(refused_field(false, None, Some(0)).as_deref(), Some("quota"));
+    }
+
+    #[test]
+    fn a_network_has_one_name_and_must_be_able_to_match() {
+        assert_eq!(parse_rule_network("192.0.2.7/24").unwrap().to_string(), "192.0.2.0/24");
+        assert_eq!(parse_rule_network("2001:DB8::1").unwrap().to_string(), "2001:db8::1/128");
+        for text in ["", "scraper.example", "192.0.2.0/33", "::ffff:192.0.2.1"] {
+            assert_eq!(parse_rule_network(text).unwrap_err().reason, "network", "{text}");
+        }
+    }
+
+    #[test]
+    fn no_rule_applies_to_epp() {
+        assert_eq!(parse_services(&[]).unwrap().len(), 3);
+        assert_eq!(parse_services(&["RDAP".into()]).unwrap(), BTreeSet::from([QueryService::Rdap]));
+        assert_eq!(parse_services(&["epp".into()]).unwrap_err().reason, "services");
+    }
+}
