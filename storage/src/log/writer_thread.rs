@@ -1,6 +1,6 @@
 //! The threads that write and wipe the log in production. A simulation calls `write_step` itself.
 
-use super::Log;
+use super::{Log, WriteTrigger};
 use crate::StorageError;
 use std::{
     io,
@@ -13,8 +13,9 @@ use std::{
     time::{Duration, Instant},
 };
 
-/// How long the thread sleeps before it looks for work by itself. New work and a stop wake it earlier.
-const IDLE_TIMEOUT: Duration = Duration::from_secs(1);
+/// How long the thread sleeps before it writes deferred records by themselves. New work and a stop wake it earlier. A
+/// leader's entries come more often, so this adds no sync while there is a leader.
+const IDLE_TIMEOUT: Duration = Duration::from_secs(2);
 /// How often the second thread looks for something to wipe.
 const WIPE_INTERVAL: Duration = Duration::from_secs(1);
 /// The average rate at which it may copy segments. A busy log is purged all the time, and each purge would cost a copy.
@@ -92,7 +93,11 @@ impl Log {
             if self.state.lock().stopping {
                 return;
             }
-            self.wait(IDLE_TIMEOUT);
+            let has_work = self.wait(IDLE_TIMEOUT);
+            if !has_work && !self.state.lock().stopping {
+                // Without a leader no further entry comes, and a crash would hide the last committed ones.
+                self.write(WriteTrigger::AnyJob);
+            }
         }
     }
 }

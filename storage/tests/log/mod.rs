@@ -290,6 +290,18 @@ fn the_writer_thread_acknowledges_and_stops_with_nothing_left() {
 }
 
 #[test]
+fn an_idle_writer_writes_a_deferred_record_by_itself() {
+    let (written, writes) = mpsc::channel();
+    let on_commit = move |_| written.send(()).unwrap_or_default();
+    let options = LogOptions { on_commit: Some(Arc::new(on_commit)), ..LogOptions::default() };
+    let log = Arc::new(Log::open_with(Arc::new(SimDisk::new()), options).unwrap());
+    let _writer = log.spawn_writer().unwrap();
+
+    log.put_meta_deferred(LogMetaKey::Committed, bytes("last"), ignore());
+    writes.recv_timeout(Duration::from_secs(60)).expect("no other write takes it along");
+}
+
+#[test]
 fn panicking_callback_fails_the_log() {
     let log = Arc::new(Log::open(Arc::new(SimDisk::new())).unwrap());
     let writer = log.spawn_writer().unwrap();
