@@ -129,6 +129,8 @@ pub struct Selection {
 
 struct Slot<B> {
     backend: OnceLock<B>,
+    /// The same backend, from before it may answer.
+    loaded: OnceLock<B>,
     has_failed: AtomicBool,
     /// In ms after `Shared::started`.
     current_until_ms: AtomicU64,
@@ -161,6 +163,7 @@ impl<B> Partitions<B> {
     fn with_routes(count: usize, routes: Option<ArcSwap<RouteTable>>) -> Partitions<B> {
         let slot = |_| Slot {
             backend: OnceLock::new(),
+            loaded: OnceLock::new(),
             has_failed: AtomicBool::new(false),
             current_until_ms: AtomicU64::new(0),
         };
@@ -169,6 +172,20 @@ impl<B> Partitions<B> {
             routes,
             started: Instant::now(),
         }))
+    }
+
+    /// Makes a partition's settings readable before it may answer. Later calls change nothing.
+    pub fn set_loaded(&self, index: usize, backend: B) {
+        self.0.slots[index].loaded.get_or_init(|| backend);
+    }
+
+    /// The backend of a partition that is open or loaded. Don't answer a query from it.
+    pub fn loaded(&self, index: usize) -> Option<&B> {
+        let slot = self.0.slots.get(index)?;
+        if slot.has_failed.load(Ordering::Acquire) {
+            return None;
+        }
+        slot.backend.get().or(slot.loaded.get())
     }
 
     /// Lets a partition answer. Later calls change nothing.
@@ -380,5 +397,15 @@ mod tests {
         for selection in [single.select_domain("a.xx"), single.select_host("a"), single.select_all()] {
             assert_eq!(asked(&single, selection), ("a".into(), true));
         }
+    }
+
+    #[test]
+    fn a_loaded_partition_gives_its_settings_but_no_answers() {
+        let partitions = two();
+        assert_eq!((partitions.loaded(0), partitions.loaded(1)), (Some(&'a'), None));
+        partitions.set_loaded(1, 'b');
+        assert_eq!((partitions.loaded(1), partitions.get(1)), (Some(&'b'), None));
+        partitions.close(1);
+        assert_eq!(partitions.loaded(1), None);
     }
 }

@@ -156,7 +156,7 @@ async fn serve_until_stopped(context: &StartContext<'_>) -> Result<AfterStop, Fa
     // Consensus starts. The addresses are part of this node's status, so they are set before a peer can ask for it.
     let cluster = raft_startup::start(context, &data, &faults, &metrics.node).await?;
     publish_addresses(context, &cluster);
-    publish_tlds(context, &cluster);
+    publish_state(context, &cluster);
     metrics.set_bundle_expiry(bundle);
 
     let mut tasks = JoinSet::new();
@@ -313,9 +313,10 @@ fn publish_addresses(context: &StartContext<'_>, cluster: &RaftNode) {
     cluster.set_service_addresses(addresses);
 }
 
-/// Tells the edge which TLDs a partition has in its state. No leader has confirmed that state yet.
-fn publish_tlds(context: &StartContext<'_>, cluster: &RaftNode) {
+/// Tells the edge which TLDs, terms and query rules a partition has in its state. No leader has confirmed that state yet.
+fn publish_state(context: &StartContext<'_>, cluster: &RaftNode) {
     if let Some(member) = context.partition {
+        member.table.partitions.set_loaded(member.index, cluster.clone());
         let is_confirmed = false;
         member.read_tlds(cluster, &ViewCache::default(), is_confirmed);
     }

@@ -50,7 +50,7 @@ impl LimitFollower {
 
     /// If the partition is closed or can't be read, its last rules stay until they end.
     fn update(&mut self) {
-        let cluster = self.clusters.get(0);
+        let cluster = self.clusters.loaded(0);
         let now = cluster.map_or_else(registry_clock::now, Backend::now);
         let QueryLimiters { whois, das, rdap } = &self.limiters;
         for limiter in [whois, das, rdap] {

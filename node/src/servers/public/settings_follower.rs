@@ -62,7 +62,7 @@ impl SettingsFollower {
     /// A partition that is closed or can't be read keeps its last settings.
     fn update(&mut self) {
         for (index, partition) in self.partitions.iter_mut().enumerate() {
-            let Some(cluster) = self.clusters.get(index) else { continue };
+            let Some(cluster) = self.clusters.loaded(index) else { continue };
             let Ok(settings) = public_settings::in_force(&cluster.store().view(), &partition.file) else {
                 continue;
             };
