@@ -53,7 +53,7 @@ impl Fleet {
         while drained && leads() && self.cluster.voters().len() > 1 && Instant::now() < until {
             sleep(POLL_INTERVAL).await;
         }
-        Ok(DrainStatus { id, drained, leads: leads(), unavailable_services: Vec::new() })
+        Ok(DrainStatus { id, drained, leads: leads(), unavailable_services: Vec::new(), unchanged: false })
     }
 
     fn ensure_may_order(&self, id: u64) -> Result<(), OrderError> {

@@ -42,6 +42,9 @@ pub struct DrainStatus {
     /// The node's services for which no node is available now, such as `epp`.
     #[serde(default)]
     pub unavailable_services: Vec<String>,
+    /// The node was in this state already.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub unchanged: bool,
 }
 
 impl Workflow for DrainNode {
@@ -57,6 +60,7 @@ impl Workflow for DrainNode {
         }
         let mut status = set_drained(context, self.id, true).await?;
         let Some(member) = member else { return Ok(status) };
+        status.unchanged = member.state() == MemberState::Drained;
 
         // A script may drain all edges at once, and then each passes the first check.
         let mut after = control.cluster_status().await;
@@ -77,7 +81,14 @@ impl Workflow for DrainNode {
 
 impl Workflow for UndrainNode {
     async fn execute(self, context: &Context) -> Result<DrainStatus, ApiError> {
-        set_drained(context, self.id, false).await
+        let before = context.services().control.cluster_status().await;
+        let mut status = set_drained(context, self.id, false).await?;
+        // Another state, such as silence, can hide a drain.
+        status.unchanged = before
+            .members
+            .iter()
+            .any(|member| member.id == self.id && member.state() == MemberState::Serving);
+        Ok(status)
     }
 }
 

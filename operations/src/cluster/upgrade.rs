@@ -30,6 +30,9 @@ pub struct UpgradeStatus {
     pub is_held: bool,
     pub is_on_restore_hold: bool,
     pub defaults: Vec<FormerDefault>,
+    /// In the reply to a choice: nothing was written, because staff had made it already.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub unchanged: bool,
 }
 
 /// Why the level doesn't rise by itself.
@@ -65,6 +68,7 @@ impl UpgradeStatus {
             is_held: UpgradeNote::Hold.find(view)?.is_some(),
             is_on_restore_hold: restore_hold::since(view)?.is_some(),
             defaults: FormerDefault::pending(view, to)?,
+            unchanged: false,
         }))
     }
 
@@ -184,7 +188,7 @@ impl Workflow for HoldUpgrade {
     async fn execute(self, context: &Context) -> Result<UpgradeStatus, ApiError> {
         let upgrade = current_upgrade(context).await?;
         if upgrade.is_held == self.is_held {
-            return Ok(upgrade);
+            return Ok(UpgradeStatus { unchanged: true, ..upgrade });
         }
         choose(context, UpgradeNote::Hold, self.is_held).await
     }
@@ -211,7 +215,7 @@ impl Workflow for KeepFormerDefault {
             return Err(ApiError::bad_request("setting", message));
         };
         if found.is_kept == self.is_kept {
-            return Ok(upgrade);
+            return Ok(UpgradeStatus { unchanged: true, ..upgrade });
         }
         choose(context, UpgradeNote::Keep(&self.setting), self.is_kept).await
     }

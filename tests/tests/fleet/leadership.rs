@@ -21,6 +21,9 @@ fn a_drained_voter_hands_over_but_leads_when_nobody_else_can() {
         assert!(!output.contains("no node is available for epp"), "{output}");
     }
     registry.wait_until("the last voter leads", || registry.leader() == third);
+    for repeat in [format!("cluster drain {second}"), format!("cluster undrain {third}")] {
+        registry.wait_until("a repeat says so", || admin_json(&registry, &repeat)["unchanged"] == true);
+    }
     let output = registry.admin_refused(1, &["cluster", "transfer-leader", &first.to_string()]);
     assert!(output.contains("is drained"), "{output}");
     let output = registry.admin_refused(1, &["cluster", "drain", "9"]);

@@ -69,6 +69,7 @@ fn the_level_rises_after_seven_days_and_a_backup_unless_something_holds_it_up() 
     let plan = admin(&registry, "cluster upgrade --hold --keep registrar_access");
     assert!(plan.contains("false (kept)") && plan.contains("is on hold"), "{plan}");
     assert!(plan.contains("cluster upgrade --resume"), "{plan}");
+    assert_eq!(admin_json(&registry, "cluster upgrade --hold --keep registrar_access")["unchanged"], true);
     admin(&registry, "clock advance 2h");
     // `doctor` ends the acceptances of findings that it doesn't have, but no hold.
     assert_doctor_says(&registry, "cluster upgrade --resume");

@@ -2,7 +2,7 @@
 
 use super::status;
 use crate::{
-    output::result::{CliError, CommandOutput},
+    output::result::{CliError, CommandOutput, UNCHANGED},
     target_node::TargetNode,
 };
 use config::command_hint;
@@ -110,6 +110,9 @@ fn render_stop_verdict(status: &ClusterStatus, id: u64) -> Result<CommandOutput,
 
 pub fn render_drain(status: &DrainStatus) -> Result<CommandOutput, CliError> {
     let id = status.id;
+    if status.unchanged && status.unavailable_services.is_empty() {
+        return CommandOutput::new(status, UNCHANGED.to_owned());
+    }
     if !status.drained {
         return CommandOutput::new(status, format!("Node {id} is not drained any more."));
     }

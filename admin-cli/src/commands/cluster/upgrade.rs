@@ -49,6 +49,9 @@ struct UpgradePlan {
     /// When it happens by itself, and what it changes. Absent if the answering node doesn't know the new level.
     #[serde(skip_serializing_if = "Option::is_none")]
     upgrade: Option<UpgradeStatus>,
+    /// Each given choice had been made already.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    unchanged: bool,
 }
 
 impl UpgradePlan {
@@ -62,6 +65,7 @@ impl UpgradePlan {
             lacking,
             differing: differing_nodes(status),
             upgrade: status.upgrade.clone(),
+            unchanged: false,
         }
     }
 
@@ -81,18 +85,20 @@ fn differing_nodes(status: &ClusterStatus) -> Vec<u64> {
 impl UpgradeArgs {
     pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
         let client = target.client()?;
+        let mut replies = Vec::new();
         if self.hold || self.resume {
-            client.call(&HoldUpgrade { is_held: self.hold }).await?;
+            replies.push(client.call(&HoldUpgrade { is_held: self.hold }).await?);
         }
         for setting in self.keep {
-            client.call(&KeepFormerDefault { setting, is_kept: true }).await?;
+            replies.push(client.call(&KeepFormerDefault { setting, is_kept: true }).await?);
         }
         for setting in self.replace {
-            client.call(&KeepFormerDefault { setting, is_kept: false }).await?;
+            replies.push(client.call(&KeepFormerDefault { setting, is_kept: false }).await?);
         }
 
         let status = client.call(&ShowClusterStatus {}).await?;
-        let plan = UpgradePlan::from_status(&status);
+        let unchanged = !self.yes && !replies.is_empty() && replies.iter().all(|reply| reply.unchanged);
+        let plan = UpgradePlan { unchanged, ..UpgradePlan::from_status(&status) };
         if self.yes && !plan.is_done() && plan.lacking.is_empty() {
             let raised = client.call(&RaiseFeatureLevel { to: plan.newest }).await?;
             let text = format!(
@@ -102,7 +108,9 @@ impl UpgradeArgs {
             );
             return CommandOutput::new(&raised, text.trim_end().to_owned());
         }
-        Ok(CommandOutput::new(&plan, render(&status, &plan))?.with_success(!self.yes || plan.is_done()))
+        Ok(CommandOutput::new(&plan, render(&status, &plan))?
+            .or_unchanged(unchanged)
+            .with_success(!self.yes || plan.is_done()))
     }
 }
 
@@ -112,7 +120,7 @@ fn render(status: &ClusterStatus, plan: &UpgradePlan) -> String {
     };
     let rows: Vec<_> = status.members.iter().map(row).collect();
     let table = columns(["NODE", "VERSION", "READS UP TO LEVEL"], &rows);
-    let UpgradePlan { level, newest, lacking, differing, upgrade } = plan;
+    let UpgradePlan { level, newest, lacking, differing, upgrade, unchanged: _ } = plan;
     let nodes: Vec<String> = lacking.iter().map(u64::to_string).collect();
     let verdict = match lacking.is_empty() {
         _ if plan.is_done() => "There is nothing to do: no node knows a newer level.".to_owned(),
@@ -206,7 +214,14 @@ mod tests {
     #[test]
     fn a_level_waits_for_every_node() {
         assert_eq!(planned(1, &[Some(2), Some(1), None]).lacking, [2, 3]);
-        let ready = UpgradePlan { level: 1, newest: 2, lacking: vec![], differing: vec![], upgrade: None };
+        let ready = UpgradePlan {
+            level: 1,
+            newest: 2,
+            lacking: vec![],
+            differing: vec![],
+            upgrade: None,
+            unchanged: false,
+        };
         assert_eq!(planned(1, &[Some(2), Some(2)]), ready);
         assert!(planned(2, &[Some(2), Some(2)]).is_done());
         assert!(planned(1, &[None, None]).is_done());
