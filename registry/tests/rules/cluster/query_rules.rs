@@ -5,11 +5,13 @@ use crate::{
         four_eyes_approval::{approve, assert_waits, with_staff},
         users::staff,
     },
+    engine::defects::tamper,
     fixture::*,
 };
 use registry::{
     Actor, Command, Outcome, Refusal, StampedRequest, Timestamp,
-    repository::query_rules::{self, QueryRule, QueryRuleAdd, QueryRuleRemove, QueryService},
+    engine::tables::QUERY_RULE,
+    repository::query_rules::{self, QueryRule, QueryRuleAdd, QueryRuleRemove, QueryService, RULES_MAX},
 };
 use storage::View;
 
@@ -117,4 +119,24 @@ fn only_a_rate_above_the_default_waits_for_approval() {
     approve(&fixture, limit(&[QueryService::Das], Some(0)));
     assert_eq!(query_rules::all(&fixture.view()).unwrap()[0].rule.rate, Some(0));
     fixture.done(&staff("ada"), remove(NETWORK));
+}
+
+#[test]
+fn a_full_table_refuses_only_a_new_network() {
+    let fixture = Fixture::new();
+    fixture.done(&because("first"), block(NETWORK, None));
+    let mut row = query_rules::all(&fixture.view()).unwrap().remove(0);
+    // Each command reads all rules, so commands would take too long.
+    tamper(&fixture, |tx| {
+        for number in 1..RULES_MAX {
+            row.rule.network = format!("2001:db8:{number:x}::/48").parse().unwrap();
+            tx.insert(&QUERY_RULE, &row.rule.network.to_string(), &row).unwrap();
+        }
+    });
+
+    let refusal = fixture.refused(&because("new"), block("10.0.0.0/8", None));
+    assert!(matches!(refusal, Refusal::RepositoryInvalid { .. }), "{refusal}");
+    fixture.done(&because("replaced"), block(NETWORK, None));
+    fixture.done(&operator(), remove(NETWORK));
+    fixture.done(&because("new"), block("10.0.0.0/8", None));
 }
