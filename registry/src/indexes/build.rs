@@ -145,7 +145,7 @@ impl BuildProgress {
         let before = old.map(|row| row.entries(&*tx, key)).transpose()?.unwrap_or_default();
         let after = new.map(|row| row.entries(&*tx, key)).transpose()?.unwrap_or_default();
         entry::replace(tx, &before, &after)?;
-        new.map_or(Ok(()), |row| row.count_large_objects(tx, self))
+        new.map_or(Ok(()), |row| row.count_large_objects(tx, self, key, old))
     }
 
     /// Removes the next old entries, and subtracts their number from `budget`.

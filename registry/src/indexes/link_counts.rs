@@ -5,11 +5,14 @@
 //!
 //! Counting an object's links on every write would cost more than the counts. So only the writes of one domain in 256
 //! check whether its objects have passed their limit. An object is therefore found a few hundred links late.
+//!
+//! From level 10, contacts are checked at each new link. The public rows of domains contain their uncounted contacts, so
+//! the limits here bound what one write to a contact costs the voters and sends to the edges.
 
 use super::{BuildProgress, entry::Entry, has_objects};
 use crate::{
-    ContactId, DomainName, HostId, ObjectId, RegistrarId,
-    contact::ContactRole,
+    ContactId, DomainName, Feature, HostId, ObjectId, RegistrarId,
+    contact::{Contact, ContactRole},
     domain::{self, Domain},
     engine::tables::{
         APPLICATION, APPLICATION_LINK, COUNTED_OBJECT, DOMAIN, DOMAIN_CONTACT, DOMAIN_HOST, LINK_COUNT,
@@ -17,15 +20,23 @@ use crate::{
     },
     launch::{self, Application},
     restriction::{self, Restrictions},
-    verification::VerificationStatus,
+    verification::{Claims, VerificationStatus},
 };
-use std::ops::Range;
-use storage::{Index, Read, StorageError, Tx};
+use std::{collections::BTreeSet, ops::Range};
+use storage::{Index, Read, StorageError, Tx, codec};
 
 /// With more links than this, a contact is counted. RDAP reads them for the public.
 const CONTACT_LINKS_MAX: usize = 500;
 /// The same for a host. Only a rename and a refused delete read its links.
 const HOST_LINKS_MAX: usize = 2000;
+/// With more bytes that a TLD could show, a contact is counted whatever its links.
+const CONTACT_BYTES_MAX: usize = 900;
+/// The most that an uncounted contact adds to a domain's public row.
+const INLINE_BYTES_MAX: usize = 1024;
+/// A domain whose public row can grow beyond this is large. [`CONTACT_LINKS_MAX`] others fit the changes of one entry.
+const DOMAIN_BYTES_MAX: usize = 6 << 10;
+/// With more links than this, a contact of a large domain is counted.
+const LARGE_DOMAIN_LINKS_MAX: usize = 16;
 
 key_struct! {
     /// The links to an object that no rule tells apart.
@@ -208,20 +219,79 @@ fn scan<I: ObjectId>(
     domains.map(of_domain).chain(applications.map(of_application)).filter_map(Result::transpose)
 }
 
-/// Now and then, begins to count those objects of a domain that have many links.
+/// Begins to count those objects of a domain that have many links.
 pub(super) fn count_large_objects(
     tx: &mut Tx,
     progress: &BuildProgress,
+    old: Option<&Domain>,
     domain: &Domain,
 ) -> Result<(), StorageError> {
+    let checks_each_link = Feature::PublicEdges.is_on(&*tx)?;
+    if checks_each_link && let Some(id) = contact_past_limit(&*tx, old, domain)? {
+        begin_counting(tx, progress, &DOMAIN_CONTACT, id)?;
+    }
+
     // Multiplying by 2^64 divided by the golden ratio spreads the chosen ids evenly.
     if domain.id.0.wrapping_mul(0x9E37_79B9_7F4A_7C15) >> 56 != 0 {
         return Ok(());
     }
-    for id in domain.contact_ids() {
-        count_if_large(tx, progress, &DOMAIN_CONTACT, id, CONTACT_LINKS_MAX)?;
+    if !checks_each_link {
+        for id in domain.contact_ids() {
+            count_if_large(tx, progress, &DOMAIN_CONTACT, id, CONTACT_LINKS_MAX)?;
+        }
     }
     domain.hosts.iter().try_for_each(|id| count_if_large(tx, progress, &DOMAIN_HOST, *id, HOST_LINKS_MAX))
+}
+
+/// The uncounted contact of a domain that is furthest past its limit. The others wait for a later write, because
+/// counting one changes the public rows of all its domains.
+fn contact_past_limit(
+    db: &impl Read,
+    old: Option<&Domain>,
+    domain: &Domain,
+) -> Result<Option<ContactId>, StorageError> {
+    let contacts = BTreeSet::from_iter(domain.contact_ids());
+    if contacts.is_empty() {
+        return Ok(None);
+    }
+    let bytes = codec::inspect_record(domain, <[u8]>::len) + contacts.len() * INLINE_BYTES_MAX;
+    let is_large = bytes > DOMAIN_BYTES_MAX;
+
+    let mut most = if is_large { LARGE_DOMAIN_LINKS_MAX } else { CONTACT_LINKS_MAX };
+    let mut found = None;
+    for id in contacts {
+        let was_linked = old.is_some_and(|old| old.contact_ids().any(|known| known == id));
+        if was_linked && !is_large {
+            continue;
+        }
+        let links = uncounted_links(db, &DOMAIN_CONTACT, id, 2 * CONTACT_LINKS_MAX)?;
+        if links > most {
+            most = links;
+            found = Some(id);
+        }
+    }
+    Ok(found)
+}
+
+/// Begins to count a contact whose public fields have become large, or that earlier levels have missed.
+pub(super) fn count_large_contact(
+    tx: &mut Tx,
+    progress: &BuildProgress,
+    id: ContactId,
+    old: Option<&Contact>,
+    contact: &Contact,
+) -> Result<(), StorageError> {
+    if old.is_some_and(|old| old.public == contact.public) || !Feature::PublicEdges.is_on(&*tx)? {
+        return Ok(());
+    }
+    let shown = contact.public.in_tld(&Claims::ALL.iter().collect());
+    if codec::encode(&shown).len() > CONTACT_BYTES_MAX && !tx.has(&COUNTED_OBJECT, &id.0)? {
+        begin_counting(tx, progress, &DOMAIN_CONTACT, id)
+    } else if old.is_some() {
+        count_if_large(tx, progress, &DOMAIN_CONTACT, id, CONTACT_LINKS_MAX)
+    } else {
+        Ok(())
+    }
 }
 
 fn count_if_large<I: ObjectId>(
@@ -231,19 +301,36 @@ fn count_if_large<I: ObjectId>(
     id: I,
     max: usize,
 ) -> Result<(), StorageError> {
-    let object = id.number();
-    if tx.has(&COUNTED_OBJECT, &object)? {
-        return Ok(());
+    if uncounted_links(&*tx, index, id, max + 1)? > max {
+        begin_counting(tx, progress, index, id)?;
     }
-    let domains = tx.keys(index, id.name_keys()).map(|key| key.map(drop));
-    let applications = tx.keys(&APPLICATION_LINK, (object, 0)..=(object, u64::MAX)).map(|key| key.map(drop));
-    let seen = domains.chain(applications).take(max + 1).collect::<Result<Vec<()>, _>>()?.len();
-    if seen <= max {
-        return Ok(());
-    }
+    Ok(())
+}
 
+/// How many links an object has, up to `max`; 0 if it is counted.
+fn uncounted_links<I: ObjectId>(
+    db: &impl Read,
+    index: &Index<(I, DomainName)>,
+    id: I,
+    max: usize,
+) -> Result<usize, StorageError> {
+    let object = id.number();
+    if db.has(&COUNTED_OBJECT, &object)? {
+        return Ok(0);
+    }
+    let domains = db.keys(index, id.name_keys()).map(|key| key.map(drop));
+    let applications = db.keys(&APPLICATION_LINK, (object, 0)..=(object, u64::MAX)).map(|key| key.map(drop));
+    domains.chain(applications).take(max).try_fold(0, |count, link| link.map(|()| count + 1))
+}
+
+fn begin_counting<I: ObjectId>(
+    tx: &mut Tx,
+    progress: &BuildProgress,
+    index: &Index<(I, DomainName)>,
+    id: I,
+) -> Result<(), StorageError> {
     let links: Vec<_> = scan(&*tx, index, id, Some(progress)).collect::<Result<_, _>>()?;
-    tx.insert(&COUNTED_OBJECT, &object, &1)?;
+    tx.insert(&COUNTED_OBJECT, &id.number(), &1)?;
     links
         .into_iter()
         .flat_map(|(group, name)| group.into_entries(&name))

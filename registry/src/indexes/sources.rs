@@ -43,7 +43,13 @@ pub(crate) trait Source: Record {
     }
 
     /// Called after its entries were written.
-    fn count_large_objects(&self, _tx: &mut Tx, _progress: &BuildProgress) -> Result<(), StorageError> {
+    fn count_large_objects(
+        &self,
+        _tx: &mut Tx,
+        _progress: &BuildProgress,
+        _key: &Self::Key,
+        _old: Option<&Self>,
+    ) -> Result<(), StorageError> {
         Ok(())
     }
 }
@@ -71,8 +77,14 @@ impl Source for Domain {
         Ok(entries)
     }
 
-    fn count_large_objects(&self, tx: &mut Tx, progress: &BuildProgress) -> Result<(), StorageError> {
-        link_counts::count_large_objects(tx, progress, self)
+    fn count_large_objects(
+        &self,
+        tx: &mut Tx,
+        progress: &BuildProgress,
+        _: &DomainName,
+        old: Option<&Domain>,
+    ) -> Result<(), StorageError> {
+        link_counts::count_large_objects(tx, progress, old, self)
     }
 }
 
@@ -86,8 +98,14 @@ impl Source for Application {
         Ok(entries)
     }
 
-    fn count_large_objects(&self, tx: &mut Tx, progress: &BuildProgress) -> Result<(), StorageError> {
-        link_counts::count_large_objects(tx, progress, &self.domain)
+    fn count_large_objects(
+        &self,
+        tx: &mut Tx,
+        progress: &BuildProgress,
+        _: &u64,
+        old: Option<&Application>,
+    ) -> Result<(), StorageError> {
+        link_counts::count_large_objects(tx, progress, old.map(|old| &old.domain), &self.domain)
     }
 }
 
@@ -99,6 +117,16 @@ impl Source for Contact {
         let named = others(self.sponsor, self.creator, self.updater, self.transfer);
         let own = object_names::sponsored(self.sponsor, ObjectKind::Contact, fold_handle(&self.handle));
         Ok(named.map(|id| reference(&id, Referrer::Contact, &self.handle)).chain([own]).collect())
+    }
+
+    fn count_large_objects(
+        &self,
+        tx: &mut Tx,
+        progress: &BuildProgress,
+        id: &ContactId,
+        old: Option<&Contact>,
+    ) -> Result<(), StorageError> {
+        link_counts::count_large_contact(tx, progress, *id, old, self)
     }
 }
 

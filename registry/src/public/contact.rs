@@ -1,7 +1,8 @@
 //! What domains show of a contact.
 //!
 //! A domain's row contains that, so an edge can't tell which domains share an unnamed contact, and has nothing of an
-//! unused one. Only a contact with many links has rows of its own: otherwise one update would change all its domains.
+//! unused one. Only a counted contact has rows of its own: it is so large, or has so many links, that one update would
+//! otherwise change too much.
 
 use super::derivation::{DerivedRow, Deriver, RawKeys, encode, raw_keys};
 use crate::{

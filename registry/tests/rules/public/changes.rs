@@ -25,9 +25,12 @@ use registry::{
     verification::{Claim, RegistrantKind},
     view::{self, ViewCache},
 };
-use std::sync::{
-    Arc,
-    atomic::{AtomicBool, Ordering},
+use std::{
+    ops::Bound,
+    sync::{
+        Arc,
+        atomic::{AtomicBool, Ordering},
+    },
 };
 use storage::{Read, SimDisk, StorageError, Store, StoreOptions, verify_digest};
 use test_support::{Rng, assert_reached, by_size, seeds};
@@ -160,6 +163,8 @@ fn a_contact_with_many_links_changes_none_of_its_domains() {
     while !pair.voter.view().has(&COUNTED_OBJECT, &id.0).unwrap() {
         pair.done(&ALPHA, create(thick(&names.next().unwrap())));
     }
+    // Its other contacts have as many links, and each write counts one.
+    assert!(public::domain_names(&pair.voter.view(), Bound::Unbounded).count() <= 504);
     pair.assert_same_rows();
 
     let show = |pair: &Pair| {
@@ -178,6 +183,41 @@ fn a_contact_with_many_links_changes_none_of_its_domains() {
     pair.assert_same_rows();
     let domain = show(&pair);
     assert!(!domain.statuses.contains(&"serverHold") && domain.registrant.unwrap().roid.is_some());
+}
+
+#[test]
+fn a_large_contact_changes_none_of_its_domains() {
+    let mut pair = Pair::new(with_publishing_tlds(PendingState::In));
+    pair.done(&ALPHA, create(thick("a.shop")));
+    let mut rename = |letter: &str| {
+        let mut data = person(&letter.repeat(250), RegistrantKind::Legal, true);
+        data.postal[0].street = vec![letter.repeat(250); 3];
+        let update = update_contact(&pair.voter, "reg-1", &data);
+        pair.done(&ALPHA, update).contains(&PUBLIC_DOMAIN.meta().id)
+    };
+    assert!(rename("a"), "it moves into rows of its own");
+    assert!(!rename("b"));
+    pair.assert_same_rows();
+    pair.assert_same_answers();
+}
+
+#[test]
+fn the_contacts_of_large_domains_are_counted_early_and_one_at_a_time() {
+    let fixture = Fixture::new().with_contacts();
+    let handles = Vec::from_iter((0..5).map(|number| format!("tech-{number}")));
+    for handle in &handles {
+        fixture.done(&ALPHA, create_contact(contact_of(handle, &contact_data())));
+    }
+
+    let mut pair = Pair::new(fixture);
+    for number in 1..=19_usize {
+        let mut new = thick(&format!("n{number}.test"));
+        new.contacts.retain(|(role, _)| *role != ContactRole::Tech);
+        new.contacts.extend(handles.iter().map(|handle| (ContactRole::Tech, handle.as_str().into())));
+        pair.done(&ALPHA, create(new));
+        assert_eq!(pair.voter.view().range(&COUNTED_OBJECT, ..).count(), number.saturating_sub(16));
+    }
+    pair.assert_same_rows();
 }
 
 #[test]
