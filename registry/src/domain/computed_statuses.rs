@@ -91,7 +91,7 @@ impl VisibleStage {
     }
 }
 
-/// All that decides a domain's statuses, apart from the time. It has no reasons, so it is public.
+/// All that decides a domain's statuses, apart from the time. Edges get it as `public` returns it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StatusFacts {
     /// The stored statuses that are shown.
@@ -107,6 +107,12 @@ impl StatusFacts {
     /// Adds the `serverHold` of an expiry or a suspension.
     pub(crate) fn put_on_hold(&mut self) {
         self.is_on_hold = !self.stored.has(Status::ServerHold);
+    }
+
+    /// Hides whether its `serverHold` is stored. That changes the order of the names, so stored messages don't use it.
+    pub(crate) fn public(self) -> StatusFacts {
+        let stored = if self.is_on_hold { self.stored.with(Status::ServerHold) } else { self.stored };
+        StatusFacts { stored, is_on_hold: false, ..self }
     }
 
     /// The statuses of RFC 5731; never empty. `is_locked`: whether its TLD does not allow transfers yet.
@@ -264,5 +270,24 @@ impl Domain {
             expiry: self.expiry,
             transferred: self.transferred,
         }))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn public_facts_do_not_tell_where_a_hold_comes_from() {
+        let with = |stored| StatusFacts {
+            stored,
+            stage: VisibleStage::Registered,
+            is_pending_transfer: false,
+            is_on_hold: false,
+            has_name_servers: true,
+        };
+        let mut suspended = with(Statuses::default());
+        suspended.put_on_hold();
+        assert_eq!(suspended.public(), with(Statuses::default().with(Status::ServerHold)).public());
     }
 }

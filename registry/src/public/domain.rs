@@ -11,9 +11,10 @@ use crate::{
     domain::{Domain, HostAttribute, StatusFacts},
     engine::{
         event::BillableService,
-        tables::{CASE, DOMAIN, PUBLIC_CASE, PUBLIC_DOMAIN},
+        tables::{CASE, DOMAIN, DOMAIN_CONTACT, PUBLIC_CASE, PUBLIC_DOMAIN},
     },
-    idn, indexes,
+    idn,
+    indexes::{self, LinkGroup},
     tld::{Policy, Tld},
     types::dnssec::{DnsKey, Ds},
     verification::{self, Claims, VerificationStatus},
@@ -93,7 +94,7 @@ impl DomainRow {
             role_links.push(RoleLink { role, position });
         }
 
-        let facts = domain.status_facts(is_suspended);
+        let facts = domain.status_facts(is_suspended).public();
         let Domain {
             id,
             roid,
@@ -181,6 +182,7 @@ pub(crate) fn domain(
     let Some(mut row) = db.get(&PUBLIC_DOMAIN, name)? else { return Ok(None) };
     if is_suspended_by_shared_case(db, name, &row)? {
         row.facts.put_on_hold();
+        row.facts = row.facts.public();
     }
     Ok(Some(row))
 }
@@ -257,10 +259,16 @@ pub(super) fn row(deriver: &Deriver<'_>, key: &RawKey) -> DerivedRow {
     encode(Some(DomainRow { case_subject, ..derived }))
 }
 
+/// A case that suspends no domain changes no answer, and so has no row.
 pub(super) fn case_row(deriver: &Deriver<'_>, key: &RawKey) -> DerivedRow {
     let key: (ContactId, DomainName) = key.parse()?;
     if !indexes::is_counted(deriver.db, key.0)? {
         return Ok(None);
     }
-    encode(deriver.db.get(&CASE, &key)?.map(|case| case.scope()))
+    let Some(scope) = deriver.db.get(&CASE, &key)?.map(|case| case.scope()) else { return Ok(None) };
+    let is_suspended = |group: &LinkGroup| {
+        let request = VerificationStatus::Requested { case: group.case, outside: group.is_outside };
+        group.is_registered() && group.tld == key.1 && scope.suspends(Some(request))
+    };
+    encode(indexes::any_link(deriver.db, &DOMAIN_CONTACT, key.0, is_suspended)?.then_some(scope))
 }

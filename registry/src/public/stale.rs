@@ -327,14 +327,18 @@ fn on_counted_object(stale: &mut StaleKeys<'_>, row: &TrackedRow) -> Result<(), 
     stale.add_domains_of(id)
 }
 
-/// Only the first and the last link of a group change a contact's uses.
+/// Only the first and the last link of a group change a contact's uses, and whether its case suspends a domain.
 fn on_link_count(stale: &mut StaleKeys<'_>, row: &TrackedRow) -> Result<(), StorageError> {
     let has_stayed = !row.is_new() && stale.db.has_raw(LINK_COUNT.meta(), &row.raw_key())?;
     if has_stayed || !indexes::has_objects(stale.db)? {
         return Ok(());
     }
     let group: LinkGroup = row.key()?;
-    stale.add_shared_rows(ContactId(group.object))
+    let id = ContactId(group.object);
+    if group.is_registered() {
+        stale.add(PUBLIC_CASE.meta(), &(id, group.tld));
+    }
+    stale.add_shared_rows(id)
 }
 
 fn on_case(stale: &mut StaleKeys<'_>, row: &TrackedRow) -> Result<(), StorageError> {

@@ -18,7 +18,7 @@ use registry::{
     engine::{
         apply::{CommittedEntry, apply_batch_deriving},
         journal,
-        tables::{ALL, COUNTED_OBJECT, DOMAIN, PUBLIC_DOMAIN, PUBLIC_JOURNAL},
+        tables::{ALL, CASE, COUNTED_OBJECT, DOMAIN, PUBLIC_CASE, PUBLIC_DOMAIN, PUBLIC_JOURNAL},
     },
     public::{self, EntryChanges, JournalEnd},
     tld::{DataModel, PendingState, Policy, SearchAccess},
@@ -218,6 +218,16 @@ fn the_contacts_of_large_domains_are_counted_early_and_one_at_a_time() {
         assert_eq!(pair.voter.view().range(&COUNTED_OBJECT, ..).count(), number.saturating_sub(16));
     }
     pair.assert_same_rows();
+}
+
+#[test]
+fn a_case_that_suspends_nothing_has_no_row() {
+    let mut pair = Pair::new(with_publishing_tlds(PendingState::In));
+    let id = contact_id(&pair.voter, "reg-1");
+    share(&mut pair, [id.0]);
+    pair.done(&ALPHA, create(thick("a.test")));
+    assert!(pair.voter.view().has(&CASE, &(id, name("test"))).unwrap());
+    assert_eq!(pair.edge.view().range(&PUBLIC_CASE, ..).count(), 0);
 }
 
 #[test]
