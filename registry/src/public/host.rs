@@ -1,9 +1,9 @@
 //! The public row of a host.
 
-use super::derivation::{DerivedRow, Deriver, encode};
+use super::derivation::{DerivedRow, Deriver, encode, index_row};
 use crate::{
-    DomainName, HostId, RegistrarId, Timestamp,
-    engine::tables::{HOST, PUBLIC_HOST},
+    DomainName, HostId, ObjectId, RegistrarId, Timestamp,
+    engine::tables::{DOMAIN, DOMAIN_HOST, HOST, PUBLIC_HOST, RESTRICTION},
     host::{Host, broken_link},
     restriction,
     types::epp_status::Statuses,
@@ -83,6 +83,29 @@ pub(crate) fn name_server(db: &impl Read, id: HostId) -> Result<ServerFields, St
         db.get(&HOST, &id)?.map(|stored| HostRow::of(stored).server)
     };
     found.ok_or_else(|| broken_link(id))
+}
+
+/// Whether a domain shows the host.
+pub(crate) fn is_host_linked(db: &impl Read, id: HostId) -> Result<bool, StorageError> {
+    for link in db.keys(&DOMAIN_HOST, id.name_keys()) {
+        if is_shown(db, &link?)? {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
+/// A redirected domain also has links to the hosts that it may get later. Those are private.
+fn is_shown(db: &impl Read, (id, name): &(HostId, DomainName)) -> Result<bool, StorageError> {
+    if db.is_public() || !db.has(&RESTRICTION, name)? {
+        return Ok(true);
+    }
+    Ok(db.get(&DOMAIN, name)?.is_some_and(|domain| domain.hosts.contains(id)))
+}
+
+pub(super) fn link_row(deriver: &Deriver<'_>, key: &RawKey) -> DerivedRow {
+    let link: (HostId, DomainName) = key.parse()?;
+    index_row(deriver.db.contains(&DOMAIN_HOST, &link)? && is_shown(deriver.db, &link)?)
 }
 
 pub(super) fn row(deriver: &Deriver<'_>, key: &RawKey) -> DerivedRow {

@@ -36,7 +36,7 @@ pub use drop_list::DropRow;
 pub(crate) use drop_list::dropping;
 pub(crate) use entity::{contact_by_roid, entity, entity_candidates};
 pub use host::HostRow;
-pub(crate) use host::{host, name_server};
+pub(crate) use host::{host, is_host_linked, name_server};
 pub use journal_end::{JournalEnd, LastJournalRow, last_journal_entry};
 pub use registrar::RegistrarRow;
 pub(crate) use registrar::{registrar, registrar_ids};

@@ -175,6 +175,15 @@ impl StaleKeys<'_> {
         Ok(())
     }
 
+    /// They have the sponsor of their domain.
+    fn add_hosts_below(&mut self, name: &DomainName) -> Result<(), StorageError> {
+        let db = self.db;
+        for key in db.keys(&HOST_SUPERORDINATE, (name.clone(), HostId::NONE)..=(name.clone(), HostId::MAX)) {
+            self.add(PUBLIC_HOST.meta(), &key?.1);
+        }
+        Ok(())
+    }
+
     /// The id of a covered contact finds no host, and does no harm.
     fn add_covered(&mut self, restrictions: &Restrictions) {
         for id in restrictions.covered.iter().map(|id| HostId(*id)).chain(restrictions.hosts().copied()) {
@@ -265,9 +274,18 @@ fn on_domain(stale: &mut StaleKeys<'_>, row: &TrackedRow) -> Result<(), StorageE
         }
     }
 
-    // A new domain has no hosts below it, and its links are new rows.
-    let Some(old) = row.old(&DOMAIN)? else { return Ok(()) };
+    // The links of a new domain are new rows. It adopts the hosts that a defect has left below its name.
+    let Some(old) = row.old(&DOMAIN)? else { return stale.add_hosts_below(&name) };
     let new = db.get(&DOMAIN, &name)?;
+
+    // A redirect and its end keep the links, and change which of them are public.
+    if let Some(new) = &new
+        && new.hosts != old.hosts
+    {
+        for id in old.hosts.iter().chain(&new.hosts) {
+            stale.add(DOMAIN_HOST.meta(), &(*id, name.clone()));
+        }
+    }
 
     // A contact can keep its link in another role, in which the TLD doesn't publish its name.
     let registrant = new.as_ref().and_then(|new| new.registrant);
@@ -279,9 +297,7 @@ fn on_domain(stale: &mut StaleKeys<'_>, row: &TrackedRow) -> Result<(), StorageE
     }
 
     if new.as_ref().is_none_or(|new| new.sponsor != old.sponsor) {
-        for key in db.keys(&HOST_SUPERORDINATE, (name.clone(), HostId::NONE)..=(name.clone(), HostId::MAX)) {
-            stale.add(PUBLIC_HOST.meta(), &key?.1);
-        }
+        stale.add_hosts_below(&name)?;
     }
     if let Some(restrictions) = db.get(&RESTRICTION, &name)? {
         stale.add_covered(&restrictions);

@@ -2,8 +2,8 @@
 
 use super::public_registrar::{self, PublicRegistrar};
 use crate::{
-    DomainName, ObjectId, RuleError, Timestamp,
-    engine::tables::{DOMAIN_HOST, HOST_NAME},
+    DomainName, RuleError, Timestamp,
+    engine::tables::HOST_NAME,
     public::{self, HostRow},
     repository,
     types::roid,
@@ -29,7 +29,7 @@ pub fn host(db: &View, name: &DomainName) -> Result<Option<PublicHost>, RuleErro
     let Some(HostRow { server, sponsor, statuses, created, updated }) = public::host(db, id)? else {
         return Ok(None);
     };
-    let is_linked = db.keys(&DOMAIN_HOST, id.name_keys()).next().transpose()?.is_some();
+    let is_linked = public::is_host_linked(db, id)?;
     Ok(Some(PublicHost {
         roid: roid::imported_or(server.roid.as_deref(), 'H', id, &repository::load(db)?.roid_suffix),
         statuses: statuses.words(false, is_linked),

@@ -2,6 +2,7 @@
 
 use super::{Pair, change_policy, person};
 use crate::{
+    cases::{close, new_case, open_case, redirect},
     engine::defects::tamper,
     fixture::*,
     integrity::seeded::random_log,
@@ -12,13 +13,17 @@ use crate::{
 };
 use registry::{
     Actor, Command, ContactId,
+    cases::Category,
     cluster::test_clock::ClockAdvance,
     contact::{self, ContactRole},
     domain::DomainCreate,
     engine::{
         apply::{CommittedEntry, apply_batch_deriving},
         journal,
-        tables::{ALL, CASE, COUNTED_OBJECT, DOMAIN, PUBLIC_CASE, PUBLIC_DOMAIN, PUBLIC_JOURNAL},
+        tables::{
+            ALL, CASE, COUNTED_OBJECT, DOMAIN, DOMAIN_HOST, HOST, HOST_NAME, HOST_SUPERORDINATE, PUBLIC_CASE,
+            PUBLIC_DOMAIN, PUBLIC_HOST, PUBLIC_JOURNAL,
+        },
     },
     public::{self, EntryChanges, JournalEnd},
     tld::{DataModel, PendingState, Policy, SearchAccess},
@@ -228,6 +233,46 @@ fn a_case_that_suspends_nothing_has_no_row() {
     pair.done(&ALPHA, create(thick("a.test")));
     assert!(pair.voter.view().has(&CASE, &(id, name("test"))).unwrap());
     assert_eq!(pair.edge.view().range(&PUBLIC_CASE, ..).count(), 0);
+}
+
+#[test]
+fn an_edge_has_no_link_to_a_host_that_a_redirect_has_saved() {
+    let fixture = Fixture::new();
+    fixture.done(&ALPHA, create_host("own.invalid", &[]));
+    fixture.done(&ALPHA, create_delegated("a.example", &["own.invalid"]));
+    let own = fixture.stored_domain("a.example").hosts[0];
+    let mut pair = Pair::new(fixture);
+    let has_link = |pair: &Pair| {
+        pair.assert_same_rows();
+        pair.assert_same_answers();
+        pair.edge.view().contains(&DOMAIN_HOST, &(own, name("a.example"))).unwrap()
+    };
+
+    pair.done(
+        &operator(),
+        open_case(new_case(Category::Urs, &["a.example"], Some(redirect("sink.invalid")))),
+    );
+    assert!(!has_link(&pair));
+    pair.done(&operator(), close(1));
+    assert!(has_link(&pair));
+}
+
+#[test]
+fn an_orphan_host_gets_the_sponsor_of_a_new_domain_at_once() {
+    let fixture = Fixture::new();
+    fixture.done(&ALPHA, create_host("orphan.invalid", &[]));
+    tamper(&fixture, |tx| {
+        let id = tx.get(&HOST_NAME, &name("orphan.invalid")).unwrap().unwrap();
+        let mut host = tx.get(&HOST, &id).unwrap().unwrap();
+        tx.remove(&HOST, &id, &host).unwrap();
+        host.superordinate = Some(name("a.example"));
+        tx.insert(&HOST, &id, &host).unwrap();
+        tx.add(&HOST_SUPERORDINATE, &(name("a.example"), id)).unwrap();
+    });
+
+    let mut pair = Pair::new(fixture);
+    assert!(pair.done(&BETA, create(domain("a.example"))).contains(&PUBLIC_HOST.meta().id));
+    pair.assert_same_rows();
 }
 
 #[test]
