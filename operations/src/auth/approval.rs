@@ -187,6 +187,9 @@ impl Mutation for GrantApproval {
             let known = context.services().control.membership().await;
             crate::cluster::ensure_working_majority(context, &known, remove.id).await?;
         }
+        if let Some(command) = planned.as_deref() {
+            crate::registrar::onboarding::ensure_still_new(context, command).await?;
+        }
 
         let summary = summarize(context, self.number).await?;
         let title = title(context, self.number).await?;

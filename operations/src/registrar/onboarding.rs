@@ -172,6 +172,21 @@ impl Mutation for OnboardRegistrar {
     }
 }
 
+/// The registrar may have logged in while its onboarding waited for approval.
+pub(crate) async fn ensure_still_new(context: &Context, planned: &Command) -> Result<(), ApiError> {
+    let Command::RegistrarOnboard(onboard) = planned.unconditional() else { return Ok(()) };
+    let OnboardedRegistrar::Imported(RegistrarPassword { handle, .. }) = &onboard.registrar else {
+        return Ok(());
+    };
+    let view = context.view().await?;
+    let Some((id, _)) = registrar::by_handle(&view, handle)? else { return Ok(()) };
+    if !has_password(&view, handle)? {
+        return Ok(());
+    }
+    drop(view);
+    ensure_never_logged_in(context, id, handle).await
+}
+
 /// A new password would lock out a registrar that is at work.
 async fn ensure_never_logged_in(context: &Context, id: RegistrarId, handle: &str) -> Result<(), ApiError> {
     // The nodes are asked first, because they forget a login once the state has its count.

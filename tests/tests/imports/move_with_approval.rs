@@ -22,9 +22,13 @@ fn as_operator(registry: &TestCluster, command: &str, expected: &str) -> String 
 #[track_caller]
 fn request_and_approve(registry: &TestCluster, command: &str) -> String {
     let output = as_operator(registry, command, "waits as approval ");
-    let number = output.split("waits as approval ").nth(1).unwrap().split(',').next().unwrap();
-    admin(registry, &format!("approval approve {number}"));
+    admin(registry, &approve_command(&output));
     output
+}
+
+fn approve_command(output: &str) -> String {
+    let number = output.split("waits as approval ").nth(1).unwrap().split(',').next().unwrap();
+    format!("approval approve {number}")
 }
 
 #[test]
@@ -65,12 +69,16 @@ fn a_move_and_an_onboarding_go_on_after_their_approvals() {
 
     let new = request_and_approve(&registry, "registrar onboard delta --name Delta");
     let imported = request_and_approve(&registry, "registrar onboard omega");
+    let repeat =
+        as_operator(&registry, "registrar onboard omega --allow-from 192.0.2.0/24", "waits as approval ");
     for (registrar, output) in [("delta", new), ("omega", imported)] {
         as_operator(&registry, &format!("user invitation {registrar}-owner"), "https://");
         let mut session = Session::open(registry.at(1, 7700));
         session.login(registrar, output.split("only now: ").nth(1).unwrap().lines().next().unwrap());
         session.register(&format!("{registrar}.xx"));
     }
+    let refusal = registry.admin_refused(1, &Vec::from_iter(approve_command(&repeat).split(' ')));
+    assert!(refusal.contains("has logged in already"), "{refusal}");
 }
 
 fn zone_files_of_bind_are_converted(registry: &TestCluster, dir: &Path) {
