@@ -169,3 +169,20 @@ fn a_join_leaves_no_secret_at_an_edge_and_keeps_the_file_of_the_authority() {
     invite(&authority, 3, &authority);
     assert!(fs::read_to_string(&authority).unwrap().contains("secret-backups"));
 }
+
+#[test]
+fn only_a_voter_gets_the_key_of_the_external_account() {
+    let home = tempfile::tempdir().unwrap();
+    let authority = home.path().join("cluster.toml");
+    fs::write(&authority, WHOLE).unwrap();
+    fs::write(home.path().join("account.key"), "shared").unwrap();
+    config::init(&ClusterFile::load(&authority).unwrap()).unwrap();
+
+    let voter = tempfile::tempdir().unwrap();
+    invite(&authority, 1, &voter.path().join("cluster.toml"));
+    assert_eq!(fs::read_to_string(voter.path().join("account.key")).unwrap(), "shared");
+
+    let edge = tempfile::tempdir().unwrap();
+    invite(&authority, 3, &edge.path().join("cluster.toml"));
+    assert!(!edge.path().join("account.key").exists());
+}

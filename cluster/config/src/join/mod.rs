@@ -85,7 +85,8 @@ pub enum JoinError {
 /// The names of the files beside `cluster.toml` that a node reads. Those elsewhere belong to its machine.
 fn files_of_role(file: &ClusterFile, node: u64) -> Vec<&str> {
     let mut paths: Vec<&Path> = Vec::new();
-    if file.nodes.get(&node).is_some_and(|section| section.role.holds_keys()) {
+    let holds_keys = file.nodes.get(&node).is_some_and(|section| section.role.holds_keys());
+    if holds_keys {
         paths.extend(file.mail.iter().flat_map(|mail| &mail.login).map(|(_, path)| path.as_path()));
         paths.extend(file.service.iter().map(|service| service.secret_file.as_path()));
         paths.extend(file.feeds.values().filter_map(|feed| feed.header_file.as_deref()));
@@ -101,7 +102,10 @@ fn files_of_role(file: &ClusterFile, node: u64) -> Vec<&str> {
         |service| matches!(file.certificate_source(node, service), Some(CertificateSource::Acme(_)));
     if let Some(acme) = file.acme.as_ref().filter(|_| TlsService::ALL.into_iter().any(is_ordered)) {
         paths.extend(acme.ca_file.as_deref());
-        paths.extend(acme.external_account.iter().map(|(_, path)| path.as_path()));
+        // Some authorities issue any name of an external account without a challenge, so an edge needs its own.
+        if holds_keys {
+            paths.extend(acme.external_account.iter().map(|(_, path)| path.as_path()));
+        }
     }
 
     paths
