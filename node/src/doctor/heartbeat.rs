@@ -6,7 +6,7 @@ use crate::{
     trusted_authorities,
 };
 use http_client::{Addresses, Client, ClientOptions, HttpError, Method};
-use job::JobSpec;
+use job::{JobRegistry, JobSpec};
 use mail::smtp::reread_password;
 use registry::{Backend, Freshness, mail::outbox};
 use std::{
@@ -21,6 +21,8 @@ const SPEC: JobSpec = JobSpec {
     ..JobSpec::DEFAULT
 };
 const CALL_TIMEOUT: Duration = Duration::from_secs(10);
+/// A change of the leader can fail one run of the checks.
+const FAILED_RUNS_MAX: u32 = 1;
 
 #[derive(Debug, thiserror::Error)]
 enum HeartbeatError {
@@ -28,6 +30,8 @@ enum HeartbeatError {
     UrlFile(PathBuf),
     #[error("no heartbeat is sent while the mail server takes no mail; see `namingo-admin mail status`")]
     MailStuck,
+    #[error("no heartbeat is sent while the job doctor fails; see `namingo-admin jobs status`")]
+    ChecksStuck,
     #[error("the heartbeat's URL can't be called: {0}")]
     Http(String),
     #[error("the heartbeat's URL answered with the HTTP status {0}; redirects are not followed")]
@@ -60,6 +64,9 @@ async fn send(jobs: &Jobs, url_file: &Path, has_mail_server: bool) -> Result<(),
         return Err(HeartbeatError::MailStuck);
     }
     drop(view);
+    if are_checks_stuck(&jobs.job_registry) {
+        return Err(HeartbeatError::ChecksStuck);
+    }
 
     let url = reread_password(url_file).await.map_err(|_| HeartbeatError::UrlFile(url_file.into()))?;
     let tls = trusted_authorities::client_config(None).await;
@@ -73,4 +80,34 @@ async fn send(jobs: &Jobs, url_file: &Path, has_mail_server: bool) -> Result<(),
     // The body is not read.
     let status = client.request(Method::GET, &url).send(0).await?.status();
     if status.is_success() { Ok(()) } else { Err(HeartbeatError::Status(status.as_u16())) }
+}
+
+/// Whether the checks can't run, or can't record their mail. A leader with a full disk still reads, but can't write.
+fn are_checks_stuck(job_registry: &JobRegistry) -> bool {
+    let checks = job_registry.status().into_iter().find(|status| status.name == super::job::NAME);
+    checks.is_some_and(|status| status.overdue || status.consecutive_failures > FAILED_RUNS_MAX)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn checks_that_keep_failing_stop_the_heartbeat_until_they_run_again() {
+        let job_registry = JobRegistry::default();
+        let mut checks = job_registry.register(crate::doctor::job::NAME, JobSpec::DEFAULT);
+        let mut other = job_registry.register("backup", JobSpec::DEFAULT);
+        let failure = || async { Err::<(), &str>("the disk is full") };
+
+        other.run(failure()).await;
+        other.run(failure()).await;
+        checks.run(failure()).await;
+        assert!(!are_checks_stuck(&job_registry));
+
+        checks.run(failure()).await;
+        assert!(are_checks_stuck(&job_registry));
+
+        checks.run(async { Ok::<(), &str>(()) }).await;
+        assert!(!are_checks_stuck(&job_registry));
+    }
 }

@@ -14,6 +14,7 @@ use std::{
 use storage::Store;
 use tokio::task::JoinSet;
 
+pub(super) const NAME: &str = "doctor";
 const SPEC: JobSpec = JobSpec {
     every: Duration::from_mins(5),
     deadline: Duration::from_mins(10),
@@ -40,9 +41,9 @@ pub fn start(
 
 /// Runs until the task is dropped. A finding doesn't fail the job, because findings have their own alert.
 async fn run_checks(jobs: Jobs, services: Arc<Services>, has_mail_server: bool) {
-    let every = jobs.job_registry.scale("doctor", SPEC.every);
-    let mut job = jobs.job_registry.register("doctor", JobSpec { every, ..SPEC });
-    let mut watch = FailureWatch::new(jobs.job_registry.speedup("doctor"));
+    let every = jobs.job_registry.scale(NAME, SPEC.every);
+    let mut job = jobs.job_registry.register(NAME, JobSpec { every, ..SPEC });
+    let mut watch = FailureWatch::new(jobs.job_registry.speedup(NAME));
 
     // Without a mail server, the mails would wait until they are long outdated. Nodes can see the network differently,
     // so only the leader decides. The others watch too, so that a change of the leader doesn't begin the wait again.
