@@ -80,7 +80,7 @@ fn validate_terms(terms: &TermsOfUse, lines: &KeyLines) -> Result<(), ConfigErro
 }
 
 pub(super) fn parse_url(text: &str) -> Option<HttpUrl<'_>> {
-    HttpUrl::parse(text).filter(|url| url.is_plain() && text.len() <= 255)
+    HttpUrl::parse(text).filter(|_| is_valid_url(text))
 }
 
 /// Whether a URL has TLS, or stays on this machine.
