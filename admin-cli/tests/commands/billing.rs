@@ -68,7 +68,7 @@ async fn a_dry_run_shows_the_invoices_and_issues_none() {
     run_line(&node, "billing adjust alpha -10.00_EUR --reason fee").await;
     run_line(&node, "billing adjust beta -20.00_EUR --reason fee").await;
     node.advance_ms(31 * 86_400_000);
-    run_line(&node, "billing account alpha EUR").await;
+    node.heartbeat();
     let draft = run_line(&node, "billing close 2027-01 --dry-run").await;
     assert!(draft.contains("2027-000002") && draft.contains("Nothing was issued"), "{draft}");
     assert!(!run_line(&node, "billing invoices").await.contains("2027-"));
@@ -127,7 +127,7 @@ async fn an_invoice_has_the_whole_address() {
     run_line(&node, &format!("registrar update alpha {seat}")).await;
     run_line(&node, "billing adjust alpha -10.00_EUR --reason fee").await;
     node.advance_ms(31 * 86_400_000);
-    run_line(&node, "billing account alpha EUR").await;
+    node.heartbeat();
     run_line(&node, "billing close 2027-01").await;
     let xml = run_line(&node, "billing invoice 2027-000001").await;
     assert!(xml.contains(">OR</cbc:CountrySubentity><cac:AddressLine><cbc:Line>100 Main St<"), "{xml}");

@@ -25,10 +25,9 @@ async fn error_of(node: &Node, line: &str) -> String {
     output.err
 }
 
-/// The registry's time moves only with a write.
-async fn advance_days(node: &Node, days: i64) {
+fn advance_days(node: &Node, days: i64) {
     node.advance_ms(days * DAY_MS);
-    run_line(node, "billing account alpha EUR").await;
+    node.heartbeat();
 }
 
 #[tokio::test]
@@ -96,9 +95,9 @@ async fn an_ambiguous_day_in_a_file_of_payments_is_refused() {
 async fn a_month_that_is_paid_before_its_close_keeps_its_tax() {
     let node = start().await;
     run_line(&node, "billing seller --vat-at-payment").await;
-    advance_days(&node, 60).await;
+    advance_days(&node, 60);
     run_line(&node, "billing adjust alpha -1000.00_EUR --reason fee").await;
-    advance_days(&node, 16).await;
+    advance_days(&node, 16);
     run_line(&node, "billing pay alpha 1210.00_EUR --reference B1").await;
     run_line(&node, "billing close 2027-03").await;
 
@@ -154,7 +153,7 @@ async fn a_draft_shows_its_exchange_rate_and_an_unusual_one_is_refused() {
     run_line(&node, "billing account alpha USD").await;
     for _ in 0..2 {
         run_line(&node, "billing adjust alpha -330.00_USD --reason fee").await;
-        advance_days(&node, 31).await;
+        advance_days(&node, 31);
     }
     let incomplete = run_on(&node, &["billing", "tax", "2027-Q1"]).await;
     assert_has(&incomplete.err, &["not over yet", "2027-01 is not closed", "2027-02 is not closed"]);
@@ -186,7 +185,7 @@ async fn sqlite_has_every_value_of_the_csv_file() {
     run_line(&node, "billing account alpha JPY").await;
     for (month, amount) in [("2027-01", -33_000), ("2027-02", 11_000)] {
         run_line(&node, &format!("billing adjust alpha {amount}_JPY --reason fee")).await;
-        advance_days(&node, 31).await;
+        advance_days(&node, 31);
         run_line(&node, &format!("billing close {month} --rate JPY=0.0061")).await;
     }
     let correction = serde_json::json!({"number": "2027-000001", "vat_id": "NL123456789B01"});
@@ -264,9 +263,9 @@ async fn a_second_account_warns_and_can_be_closed() {
 async fn the_manuals_recipe_writes_off_a_debt() {
     let node = start().await;
     run_line(&node, "billing adjust alpha -1000.00_EUR --reason fee").await;
-    advance_days(&node, 31).await;
+    advance_days(&node, 31);
     run_line(&node, "billing close 2027-01").await;
-    advance_days(&node, 31).await;
+    advance_days(&node, 31);
     assert_has(&run_line(&node, "billing invoices --unpaid").await, &["overdue", "1210.00 EUR"]);
 
     let section =
@@ -276,7 +275,7 @@ async fn the_manuals_recipe_writes_off_a_debt() {
         let words = shlex::split(line).unwrap();
         let output = run_on(&node, &Vec::from_iter(words.iter().map(String::as_str))).await;
         assert_eq!(output.status, 0, "{line}: {}", output.err);
-        advance_days(&node, 31).await;
+        advance_days(&node, 31);
     }
 
     assert!(!run_line(&node, "billing invoices --unpaid").await.contains("2027-"));

@@ -35,7 +35,7 @@ async fn apply(node: &Node, file: &str) {
 async fn bills_a_month_from_payment_to_invoice() {
     let node = start().await;
     let account = json!({"registrar": "alpha", "currency": "EUR", "warn": "10.00"});
-    node.request::<SetAccount>(account.clone()).await;
+    node.request::<SetAccount>(account).await;
     let pay = json!({"registrar": "alpha", "amount": "100.00 EUR", "reference": "bank-1"});
     node.request::<PostPayment>(pay.clone()).await;
     let again =
@@ -59,7 +59,7 @@ async fn bills_a_month_from_payment_to_invoice() {
     node.request::<SetSeller>(seller).await;
     node.request::<SetBillingProfile>(json!({"registrar": "alpha", "vat_id": "NL123456789B01"})).await;
     node.advance_ms(31 * 86_400_000);
-    node.request::<SetAccount>(account).await;
+    node.heartbeat();
     let closed = node.request::<CloseMonth>(json!({"month": "2027-01"})).await;
     assert_eq!(
         (closed.invoices.len(), closed.held),

@@ -258,6 +258,13 @@ impl Node {
         self.clock.fetch_add(ms, Ordering::SeqCst);
     }
 
+    /// Brings the state's time up to the clock, as an idle leader does every second.
+    pub fn heartbeat(&self) {
+        let svtrid = SvTrid { node: 6, boot: 6, seq: self.backend.store().applied() };
+        let outcome = self.backend.run(Command::Heartbeat, Actor::System, svtrid).unwrap();
+        assert!(matches!(outcome, Outcome::Done(_)), "{outcome:?}");
+    }
+
     pub async fn stop(self) {
         self.trigger.request();
         self.serving.await.unwrap();
