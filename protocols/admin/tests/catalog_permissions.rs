@@ -114,7 +114,7 @@ fn requests(route: &str, fixture: &Fixture) -> Vec<Value> {
             "person": "Police", "why": "fraud",
         })],
         "disclosure/propose" => vec![json!({"number": fixture.disclosure})],
-        "role/reset" => vec![json!({"name": "monitoring"})],
+        "role/reset" => vec![json!({"name": "support"})],
         "person/add" => vec![json!({"role": "auditor"})],
         "person/invite" => vec![json!({"name": "nina", "role": "auditor"})],
         "privacy/request" => vec![json!({"contacts": ["ada-1"], "reason": "test"})],
@@ -129,7 +129,9 @@ fn requests(route: &str, fixture: &Fixture) -> Vec<Value> {
             vec![json!({"tld": "example", "month": "2020-01", "registrar": "alpha"})]
         }
         "case/open" => vec![json!({"category": "phishing", "names": ["shop.example"]})],
-        "case/measure" | "case/lift" => vec![json!({"measure": "hold", "text": "test"})],
+        "case/measure" | "case/lift" => {
+            vec![json!({"number": fixture.case, "measure": "hold", "text": "test"})]
+        }
         "case/close" => vec![json!({"outcome": "resolved", "text": "test"})],
         "case/close-many" => vec![json!({"outcome": "resolved"})],
         "case/attach" => vec![json!({"file": {"name": "a.txt", "content": "YQ=="}})],
@@ -241,6 +243,7 @@ struct Fixture {
     plan: String,
     token: Option<u64>,
     maintenance: u64,
+    case: u64,
     disclosure: Value,
 }
 
@@ -279,6 +282,11 @@ async fn fixture() -> Fixture {
     node.request::<CreateTld>(json!({"name": "thick", "model": "maximum", "roid_suffix": "Y"})).await;
     node.create_contact("ada-1");
     pay_in_advance(&node).await;
+    let role =
+        json!({"name": "support", "permissions": [Permission::UserRead.to_string()], "reason": "test"});
+    node.request::<operations::SetRole>(role).await;
+    let report = json!({"category": "phishing", "names": ["shop.example"]});
+    let case = node.request::<operations::OpenDomainCase>(report).await.number;
     node.request::<AddUser>(json!({"name": "ada", "role": "administrator"})).await;
     let code = CollectionCode::hash(&CollectionCode::format([1; 12]));
     let application = DisclosureApplication {
@@ -335,7 +343,7 @@ async fn fixture() -> Fixture {
     };
     let window = json!({"start": "2090-01-01", "end": "2090-01-02", "systems": ["EPP"]});
     let maintenance = node.request::<operations::ScheduleMaintenance>(window).await.id;
-    Fixture { node, maintenance, plan: plan.number, token, disclosure: json!(number) }
+    Fixture { node, maintenance, case, plan: plan.number, token, disclosure: json!(number) }
 }
 
 #[tokio::test]
