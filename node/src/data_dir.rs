@@ -25,6 +25,8 @@ use upgrade::CheckedDataDir;
 const OWNER_FILE: &str = "owner";
 /// Tells a damaged owner file from that of another node.
 const OWNER_COPY: &str = "owner-copy";
+/// The last damaged state file, for inspection. An edge removes it, because it may be from before it had a public state.
+pub const DAMAGED_FILE: &str = "state.damaged";
 
 /// The open log with its writer, and the open state with its flusher.
 pub struct NodeData {

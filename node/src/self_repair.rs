@@ -5,7 +5,7 @@
 
 use crate::{
     backups, consensus,
-    data_dir::store_options,
+    data_dir::{DAMAGED_FILE, store_options},
     fatal_error::{DamageCause, FatalError, NodeResult},
     quarantine, servers,
 };
@@ -30,8 +30,6 @@ const LAST_REPAIR: &str = "last-repair";
 const DRILL: &str = "a drill has damaged the state file";
 /// The text of the marker if a single voter's digest misses its rows.
 const DIGEST: &str = "the digest of the state file misses its rows";
-/// The last damaged state file, for inspection. An edge removes it, because it may be from before it had a public state.
-pub const DAMAGED_FILE: &str = "state.damaged";
 /// The directory in which the new state file is built.
 const STAGING: &str = "repairing";
 

@@ -5,7 +5,7 @@
 //! replaces the state file and the log itself.
 
 use super::{JobError, Jobs};
-use crate::{data_dir, self_repair::DAMAGED_FILE};
+use crate::data_dir::{self, DAMAGED_FILE};
 use config::{NodeBundle, paths};
 use job::JobSpec;
 use std::{
