@@ -1,6 +1,7 @@
 //! The panel over a registry in memory: three TLDs, one of which verifies registrants, the registrars alpha and beta
 //! with a domain, a host and a contact each, and a logged-in user of every role.
 
+use crate::replica::Replica;
 use axum::{Router, body::to_bytes, http::Request};
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
 use command_log::{CommandPage, CommandSearch};
@@ -14,8 +15,8 @@ use panel::{PanelContext, PanelMemory};
 use parking_lot::Mutex;
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use registry::{
-    Actor, Backend, Command, ContactId, DomainName, Freshness, Outcome, RegistrarId, Standalone, SvTrid,
-    SvTridGenerator, Timestamp, Unavailable, WriteClient,
+    Actor, Backend, Command, ContactId, DomainName, Outcome, RegistrarId, Standalone, SvTrid,
+    SvTridGenerator, Timestamp,
     auth::{self, Role, SessionBegin, User, UserAdd},
     billing::{
         AccountSet, Currency, ExchangeRates, ManualEntry, Money, Seller, SellerSet, VatAt, prepare_month_end,
@@ -75,51 +76,6 @@ pub struct Harness {
     responses_left: Arc<AtomicI64>,
     overtaking: Arc<Mutex<Option<(Command, SvTrid)>>>,
     pub is_clock_wrong: Arc<AtomicBool>,
-}
-
-/// The state of a node that can fall behind.
-#[derive(Clone)]
-struct Replica {
-    backend: Standalone,
-    stale: Arc<OnceLock<View>>,
-    responses_left: Arc<AtomicI64>,
-    overtaking: Arc<Mutex<Option<(Command, SvTrid)>>>,
-    is_clock_wrong: Arc<AtomicBool>,
-}
-
-impl Backend for Replica {
-    fn is_clock_wrong(&self) -> bool {
-        self.is_clock_wrong.load(Ordering::Relaxed)
-    }
-
-    fn now(&self) -> Timestamp {
-        Backend::now(&self.backend)
-    }
-
-    async fn view(&self, freshness: Freshness) -> Result<View, Unavailable> {
-        match (freshness, self.stale.get()) {
-            (Freshness::Local, Some(view)) => Ok(view.clone()),
-            _ => Backend::view(&self.backend, freshness).await,
-        }
-    }
-
-    async fn submit_for(
-        &self,
-        command: Command,
-        by: Actor,
-        svtrid: SvTrid,
-        client: WriteClient<'_>,
-    ) -> Result<Outcome, Unavailable> {
-        let overtaking = self.overtaking.lock().take();
-        if let Some((command, svtrid)) = overtaking {
-            Backend::submit(&self.backend, command, Actor::operator("test"), svtrid).await?;
-        }
-
-        let is_lost = !matches!(command, Command::SessionTouch(_))
-            && self.responses_left.fetch_sub(1, Ordering::Relaxed) <= 0;
-        let outcome = Backend::submit_for(&self.backend, command, by, svtrid, client).await;
-        if is_lost { Err(Unavailable::Unknown { svtrid }) } else { outcome }
-    }
 }
 
 #[derive(Debug)]

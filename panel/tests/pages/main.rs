@@ -25,6 +25,7 @@ mod notices;
 mod privacy;
 mod registrant_jobs;
 mod registrar;
+mod replica;
 mod review;
 mod search;
 mod tld;

@@ -1,0 +1,56 @@
+//! The backend of the harness, with the faults of a real node.
+
+use parking_lot::Mutex;
+use registry::{
+    Actor, Backend, Command, Freshness, Outcome, Standalone, SvTrid, Timestamp, Unavailable, WriteClient,
+};
+use std::sync::{
+    Arc, OnceLock,
+    atomic::{AtomicBool, AtomicI64, Ordering},
+};
+use storage::View;
+
+/// The state of a node that can fall behind.
+#[derive(Clone)]
+pub struct Replica {
+    pub backend: Standalone,
+    pub stale: Arc<OnceLock<View>>,
+    pub responses_left: Arc<AtomicI64>,
+    pub overtaking: Arc<Mutex<Option<(Command, SvTrid)>>>,
+    pub is_clock_wrong: Arc<AtomicBool>,
+}
+
+impl Backend for Replica {
+    fn is_clock_wrong(&self) -> bool {
+        self.is_clock_wrong.load(Ordering::Relaxed)
+    }
+
+    fn now(&self) -> Timestamp {
+        Backend::now(&self.backend)
+    }
+
+    async fn view(&self, freshness: Freshness) -> Result<View, Unavailable> {
+        match (freshness, self.stale.get()) {
+            (Freshness::Local, Some(view)) => Ok(view.clone()),
+            _ => Backend::view(&self.backend, freshness).await,
+        }
+    }
+
+    async fn submit_for(
+        &self,
+        command: Command,
+        by: Actor,
+        svtrid: SvTrid,
+        client: WriteClient<'_>,
+    ) -> Result<Outcome, Unavailable> {
+        let overtaking = self.overtaking.lock().take();
+        if let Some((command, svtrid)) = overtaking {
+            Backend::submit(&self.backend, command, Actor::operator("test"), svtrid).await?;
+        }
+
+        let is_lost = !matches!(command, Command::SessionTouch(_))
+            && self.responses_left.fetch_sub(1, Ordering::Relaxed) <= 0;
+        let outcome = Backend::submit_for(&self.backend, command, by, svtrid, client).await;
+        if is_lost { Err(Unavailable::Unknown { svtrid }) } else { outcome }
+    }
+}
