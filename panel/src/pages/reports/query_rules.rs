@@ -30,7 +30,7 @@ form! {
         quota: Optional<Number<u32>> = "query-rule-quota",
         services: Choices = "query-rule-services" => select(service_options()).hint("query-rule-services-hint"),
         until: Optional<Date> = "query-rule-until" => input("datetime-local"),
-        reason: Reason,
+        reason: Reason => hint("reason-audit-hint"),
     }
 }
 
