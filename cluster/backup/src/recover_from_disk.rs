@@ -112,7 +112,7 @@ impl StoppedNode {
         if bundle.spec.role == ConfiguredRole::Edge {
             return Err(BackupError::Refused(format!(
                 "{} is the directory of an edge, which has only public data; recover from a voter or a standby, or use \
-                 `namingo-admin backup restore`",
+                 `backup restore`",
                 dir.display()
             )));
         }
