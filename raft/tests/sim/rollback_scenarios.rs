@@ -101,8 +101,24 @@ async fn play(world: &Arc<World>, voters: &[u64], branch: Branch) {
         write(world).await;
     }
     if branch.writes == PURGING {
+        if world.shape.is_raised {
+            purge_edge(world, early + 1).await;
+        }
         let is_purged = || world.nodes().iter().all(|node| node.status().purged > early);
         wait_until(world, "the fork is purged", is_purged).await;
+    }
+}
+
+/// A reservation changes no public row, so these writes fill neither the edge's memtable nor its log.
+async fn purge_edge(world: &World, last: u64) {
+    let Some((edge, _)) = world.node(EDGE) else { return };
+    // The first calls only cause the flush and the snapshot.
+    for _ in 0..600 {
+        if edge.status().purged >= last {
+            return;
+        }
+        edge.purge_log_through(last).await.unwrap();
+        sleep_ms(50).await;
     }
 }
 
