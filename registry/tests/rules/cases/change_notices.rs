@@ -241,7 +241,8 @@ fn a_bulk_action_sends_the_contact_of_several_locks_one_mail() {
             }
             add_server_in_bulk(&fixture, server);
         });
-        assert_eq!(sent, ["ada@example.net a.test 1 name-servers"]);
+        // The registrants share an address too, and hear of any redirect by staff.
+        assert_eq!(sent, ["ada@example.net a.test 1 name-servers", "ada@example.com a.test 1 name-servers"]);
     }
 }
 
