@@ -7,6 +7,16 @@ use registry::{
     engine::event::{Event, StaffAlert},
 };
 
+pub fn sample() -> (storage::View, registry::StampedRequest) {
+    let fixture = Fixture::new();
+    let view = fixture.view();
+    let failure = CheckFailure { id: "nodes:node-3".into(), message: "It is silent.".into() };
+    let notify = FailureNotify { begun: vec![failure], ended: Vec::new() };
+    let request = fixture.request(&operator(), Command::FailureNotify(Box::new(notify)));
+    assert!(matches!(fixture.send(&request), Outcome::Done(_)));
+    (view, registry::StampedRequest { at: fixture.now(), request: request.into() })
+}
+
 #[test]
 fn a_second_leader_repeats_no_mail_about_a_failure() {
     let fixture = Fixture::new();

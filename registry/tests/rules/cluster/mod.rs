@@ -1,7 +1,7 @@
 //! What the state records about its cluster: nodes, drills, restores and the test clock.
 
 pub mod drill_history;
-mod failures;
+pub mod failures;
 mod lost_changes;
 pub mod node_ids;
 pub mod public_settings;

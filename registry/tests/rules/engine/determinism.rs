@@ -298,6 +298,7 @@ fn random_histories_reach_every_command() {
     for (view, sample) in [
         crate::key_rotation::recovery_key_sample(),
         crate::tld::own_names::service_names_sample(),
+        crate::cluster::failures::sample(),
         crate::cluster::public_settings::sample(),
         crate::cluster::query_rules::adding_sample(),
         crate::cluster::query_rules::removal_sample(),
