@@ -81,6 +81,24 @@ async fn wiped_learner_cannot_rejoin() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_leader_refuses_no_node_before_it_knows_the_initial_members() {
+    let mut harness = Harness::new(&[RaftRole::Voter]).await;
+    harness.seed().await;
+    harness.crash(0).await;
+    harness.start(0).await;
+    harness.leader().await;
+    harness.boot_new(9).await;
+
+    let mut joining = std::pin::pin!(harness.join(9, RaftRole::Edge));
+    let early = tokio::time::timeout(Duration::from_secs(1), &mut joining).await;
+    assert!(early.is_err(), "{early:?}");
+
+    harness.bootstrap(1).await.unwrap();
+    let refused = joining.await.unwrap_err();
+    assert!(matches!(refused, StartError::NotAdmitted { id: 9, .. }), "{refused}");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn only_allocated_nodes_join_and_only_with_their_role() {
     let mut harness = Harness::new(&VOTERS).await;
     harness.seed().await;

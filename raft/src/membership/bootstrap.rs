@@ -92,6 +92,11 @@ impl Bootstrap {
         self.term.load(Ordering::Acquire)
     }
 
+    /// The list is never empty, but a node with a log can lead before its start has stored it.
+    pub(crate) fn has_initial_members(&self) -> bool {
+        !self.known.lock().initial_members.is_empty()
+    }
+
     /// The role that a node has in the list of initial members.
     pub(crate) fn listed_role(&self, id: u64) -> Option<RaftRole> {
         self.known.lock().initial_members.get(&id).map(|member| member.role)

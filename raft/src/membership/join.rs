@@ -333,6 +333,10 @@ impl<C: TypeConfig, N: Network> Members<C, N> {
             Some(Node { role: allocated, .. }) => {
                 Err(JoinResponse::Refused(format!("it was allocated as {allocated}, not as {role}")))
             }
+            // A refusal would end the node that asks.
+            None if !self.bootstrap.has_initial_members() => {
+                Err(JoinResponse::Later("the leader is still starting".into()))
+            }
             None if role != RaftRole::Voter && self.bootstrap.listed_role(id) == Some(role) => Ok(()),
             None => {
                 Err(JoinResponse::Refused("the cluster has no such node; `cluster add-node` adds one".into()))
