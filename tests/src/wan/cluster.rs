@@ -1,6 +1,9 @@
 //! A cluster with one node on each machine of a [`SimulatedWan`].
 
-use super::SimulatedWan;
+use super::{
+    SimulatedWan,
+    public_backlog::{plan_tld, write_public_backlog},
+};
 use crate::{
     epp_session::Session,
     permit::Permit,
@@ -293,6 +296,11 @@ impl WanCluster {
         name
     }
 
+    /// Writes an entry that is large for edges too. Each call needs another `name`.
+    pub fn write_large_public_entry(&self, name: &str) {
+        write_public_backlog(self.dir.path(), name, 1, |line| self.admin(1, line));
+    }
+
     /// Plans the TLD `han`, with an IDN table of this many groups of variants. 126 make an entry of 6 MiB. Returns the
     /// command that applies the plan, and the size of the table's file.
     pub fn plan_large_entry(&self, node: u64, groups: usize) -> (String, usize) {
@@ -300,9 +308,7 @@ impl WanCluster {
         self.write("zh.txt", &table);
         self.write("han.toml", "zone = \"han\"\nroid_suffix = \"HAN\"\nidn = [\"zh.txt\"]\n");
 
-        let output = self.admin(node, "tld plan han.toml");
-        let plan = output.rsplit("--plan ").next().and_then(|rest| rest.split_whitespace().next());
-        (format!("tld apply han.toml --plan {}", plan.expect("a plan")), table.len())
+        (plan_tld("han.toml", |line| self.admin(node, line)), table.len())
     }
 
     /// Opens a case. Returns the command that attaches a file of this size to it, which can't be compressed.

@@ -6,7 +6,9 @@
 mod cluster;
 mod link;
 mod network;
+mod public_backlog;
 
 pub use cluster::{DAS, EPP, METRICS, RAFT, TLD, WanCluster};
 pub use link::{Link, Packets};
 pub use network::SimulatedWan;
+pub use public_backlog::write_public_backlog;

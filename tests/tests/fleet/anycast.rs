@@ -186,11 +186,11 @@ fn the_address_follows_the_edges_and_no_common_cause_withdraws_it() {
         expect(cluster, "it has no certificate", [LastResort, Preferred, Preferred]);
 
         cluster.wan.set_link(3, Link::SMALL_PACKETS_ONLY);
-        cluster.write_backlog(1);
+        cluster.write_large_public_entry("first");
         expect(cluster, "an edge is stuck", [LastResort, LastResort, Preferred]);
 
         EDGES.into_iter().for_each(|edge| cluster.wan.set_link(edge, Link::SMALL_PACKETS_ONLY));
-        cluster.write_backlog(1);
+        cluster.write_large_public_entry("second");
         expect(cluster, "all edges are behind", [LastResort; 3]);
 
         EDGES.into_iter().for_each(|edge| cluster.wan.set_link(edge, Link::NEAR));

@@ -4,13 +4,12 @@ use super::WITHOUT_CERTIFICATE;
 use crate::{alerts::prometheus_harness::Prometheus, panel::http_client::Client};
 use serde_json::Value;
 use std::fs;
-use test_support::Rng;
 use tests::{
     admin_cli::{admin, admin_json},
     process::{Process, append_to},
     test_cluster::{THIS_RELEASE, TestCluster, das, http, run_command},
     wait_until,
-    wan::{DAS, Link, METRICS, SimulatedWan},
+    wan::{DAS, Link, METRICS, SimulatedWan, write_public_backlog},
 };
 
 const EDGE: u64 = 2;
@@ -86,14 +85,8 @@ impl Site<'_> {
         rest.split("</tr>").next().unwrap().to_owned()
     }
 
-    fn write_backlog(&self) {
-        let file = self.registry.data_dir.join("evidence.bin");
-        let mut rng = Rng::new(1);
-        fs::write(&file, Vec::from_iter((0..1 << 20).flat_map(|_| rng.below(u64::MAX).to_le_bytes())))
-            .unwrap();
-        self.registry.session(1, "alpha").register("late.example");
-        admin(&self.registry, "case open late.example --category other");
-        admin(&self.registry, &format!("case attach 1 {}", file.display()));
+    fn write_backlog(&self, prefix: &str, tlds: u64) {
+        write_public_backlog(&self.registry.data_dir, prefix, tlds, |line| admin(&self.registry, line));
     }
 }
 
@@ -114,7 +107,7 @@ fn joining_and_lagging(site: &mut Site<'_>, alerts: &Prometheus) {
     assert_eq!(site.row("/usage").matches(">0<").count(), 2);
 
     site.wan.set_link(EDGE, Link::SMALL_PACKETS_ONLY);
-    site.write_backlog();
+    site.write_backlog("late", 32);
     site.expect_checks([503, 503, 503, 200], "stuck");
     site.expect_views("stuck", "Node 2 is stuck", "stuck");
     assert!(site.member()["behind_s"].as_u64() >= Some(10));
@@ -147,6 +140,8 @@ fn all_views_of_an_edge_agree() {
         alerts.wait_firing("NodeAwaited");
         drop(alerts);
 
+        // Otherwise the edge's whole snapshot would fit in small packets.
+        site.write_backlog("first", 1);
         wan.set_link(EDGE, Link::SMALL_PACKETS_ONLY);
         let mut edge = site.start_edge("");
         let alerts = Prometheus::watch_also(&site.registry, wan.at(EDGE, METRICS)).unwrap();
