@@ -117,7 +117,7 @@ class Guide:
         self.transfer_the_zone()
         self.sign_in()
         self.change_a_setting(nodes_to_change)
-        self.check_findings()
+        self.check_findings(has_forgotten_nodes=len(nodes_to_change) < len(self.nodes))
 
     def take_recovery_key(self) -> None:
         [move] = commands("Take the recovery key away")
@@ -175,12 +175,15 @@ class Guide:
         report = json.loads(self.execute(commands("Check the registry")[0] + " --json").stdout)
         return {it["id"]: it["message"] for it in report["findings"] if it["status"] != "ok" and not it["accepted"]}
 
-    def check_findings(self) -> None:
+    def check_findings(self, has_forgotten_nodes: bool) -> None:
         """The guide explains each check that doesn't pass."""
         _, accept = commands("Check the registry")
         self.run(accept)
         first_cells = re.findall(r"^\|(.*?)\|", SECTIONS["Check the registry"], re.MULTILINE)
         explained = re.findall(r"`(.*?)`", "".join(first_cells))
+        if has_forgotten_nodes:
+            wait_for("doctor names the node that differs", lambda: "settings:node-4/common" in self.open_findings())
+            explained.append("settings")
 
         def are_explained() -> bool:
             others = {name: message for name, message in self.open_findings().items() if name.split(":")[0] not in explained}
