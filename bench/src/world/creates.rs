@@ -87,8 +87,8 @@ pub fn during_snapshot(seconds: u32) -> Rows {
     let voter = ("voter", Link::away(100).with_rate(10));
     let mut cluster = start(&[voter, voter, voter, ("edge", Link::away(600).with_rate(2))])?;
     cluster.stop(EDGE);
-    // The edge takes over four seconds for a MiB, so this outlasts the load.
-    cluster.write_backlog(3 + seconds as usize / 4);
+    // The edge takes over two seconds for a compressed MiB, so this outlasts the load.
+    cluster.write_backlog(6 + seconds as usize / 2);
     cluster.purge_log(&[1, 2, 3]);
 
     let plan = plan(8, seconds);

@@ -2,7 +2,7 @@
 
 use super::{
     SimulatedWan,
-    public_backlog::{plan_tld, write_public_backlog},
+    public_backlog::{TABLE_BYTES, plan_tld, write_public_backlog},
 };
 use crate::{
     epp_session::Session,
@@ -32,7 +32,6 @@ pub const METRICS: u16 = 7090;
 pub const TLD: &str = "example";
 
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
-const FILE_MIB_MAX: usize = 10;
 
 const SETTINGS: &str = r#"[cluster]
 name = "world"
@@ -283,15 +282,13 @@ impl WanCluster {
         session
     }
 
-    /// Adds this much to the log and the state, as files of cases, which can't be compressed. Returns a name that is
-    /// registered after them.
+    /// Adds this much to the log and the state, also of edges. Returns a name that is registered afterwards.
     pub fn write_backlog(&mut self, mib: usize) -> String {
-        for written in (0..mib).step_by(FILE_MIB_MAX) {
-            let attach = self.prepare_attachment((mib - written).min(FILE_MIB_MAX) << 20);
-            self.admin(1, &attach);
-        }
+        let prefix = format!("backlog-{}", self.raft_metric(1, "applied_index"));
+        let tlds = (mib << 20).div_ceil(TABLE_BYTES) as u64;
+        write_public_backlog(self.dir.path(), &prefix, tlds, |line| self.admin(1, line));
 
-        let name = format!("after-{}.{TLD}", self.cases);
+        let name = format!("after-{prefix}.{TLD}");
         self.session(1).register(&name);
         name
     }

@@ -4,7 +4,7 @@ use std::{fs, path::Path};
 use test_support::Rng;
 
 /// A slow link still delivers such an entry within seconds, so the edge doesn't count as stuck.
-const TABLE_BYTES: usize = 256 << 10;
+pub(super) const TABLE_BYTES: usize = 256 << 10;
 
 /// Adds `tlds` TLDs whose names begin with `prefix`, each with a large IDN table. Their files are written to `dir`.
 pub fn write_public_backlog(dir: &Path, prefix: &str, tlds: u64, admin: impl Fn(&str) -> String) {
