@@ -31,11 +31,12 @@ fn cluster_file(id: u64, probe: &Probe) -> Option<DoctorFinding> {
     let subject = node_subject(id);
     Some(match probe {
         Probe::Passed(()) => return None,
+        // No step may say to copy the file: the node may be an edge, which must not get its passwords.
         Probe::Failed(reason) => Peers
             .warning(&subject, format!("The list of peers of node {id} is stale: {reason}."))
             .with_step(
-                "Correct its [node.N] sections, or copy the current file there. It needs no restart. The commands \
-                 that change nodes go by this list, and so does a repair if the node can't write members.toml.",
+                "Correct its [node.N] sections. It needs no restart. The commands that change nodes go by this \
+                 list, and so does a repair if the node can't write members.toml.",
             ),
         Probe::Unknown(reason) => Peers
             .unknown(&subject, format!("Node {id} can't check its list of peers: {reason}."))
@@ -84,5 +85,17 @@ fn server_files(
                     .with_step("Check that each node can resolve the nodes' host names."),
             )
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_stale_list_is_corrected_without_copying_the_whole_file() {
+        let finding = cluster_file(2, &Probe::Failed("cluster.toml lacks node 3".into())).unwrap();
+        let step = finding.step.unwrap();
+        assert!(step.contains("[node.N] sections") && !step.contains("copy"), "{step}");
     }
 }
