@@ -63,6 +63,7 @@ fn an_edge_gets_the_public_services_and_https_only_with_a_certificate_for_rdap_a
         "",
         CERTIFICATE,
         &format!("{CERTIFICATE}rdap_certificate = 'other.crt'\nrdap_key = './tls.key'"),
+        "rdap_certificate = 'data/node-1/epp.crt'\nrdap_key = 'data/node-1/epp.key'",
         "epp_acme = ['epp.example', 'rdap.example']",
         "epp_acme = 'epp.example'\nrdap_acme = ['rdap.example', 'epp.example']",
     ] {

@@ -23,7 +23,7 @@ impl ClusterFile {
         let mut section = NodeSection { role, placement: Placement::default(), ..model.clone() };
         if !role.holds_keys() {
             section.reduce_to_edge();
-            if section.https.rdap.is_none() || self.validate_edge_certificate(&section).is_err() {
+            if !self.has_certificate_for_rdap_alone(&section) {
                 section.reduce_to_plain_rdap();
             }
         }

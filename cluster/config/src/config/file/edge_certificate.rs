@@ -73,15 +73,33 @@ impl ClusterFile {
         })
     }
 
+    /// Whether the certificate of `edge` may be passed on to another machine.
+    pub(crate) fn has_certificate_for_rdap_alone(&self, edge: &NodeSection) -> bool {
+        let Some(source) = &edge.https.rdap else { return false };
+
+        // The edges of `namingo-node dev` borrow the key that was generated for EPP. No section names that as
+        // `epp_key`, and it has to stay on its machine.
+        if let CertificateSource::Files(_, key) = source {
+            let mut identities = self.nodes.keys().filter_map(|id| self.epp_identity(*id));
+            if identities.any(|(_, epp_key)| is_same_path(&epp_key, &self.resolve(key))) {
+                return false;
+            }
+        }
+        self.validate_edge_certificate(edge).is_ok()
+    }
+
     /// Whether a node's section names this file as the key of EPP or the control panel.
     fn is_login_key(&self, key: &Path) -> bool {
-        let absolute = |path: &Path| std::path::absolute(self.resolve(path)).ok();
-        let is_same = |other: &Path| absolute(other) == absolute(key);
+        let is_same = |other: &Path| is_same_path(&self.resolve(other), &self.resolve(key));
         self.nodes.values().any(|node| {
             node.epp_key.as_deref().is_some_and(is_same)
                 || matches!(&node.https.panel, Some(CertificateSource::Files(_, other)) if is_same(other))
         })
     }
+}
+
+fn is_same_path(one: &Path, other: &Path) -> bool {
+    std::path::absolute(one).ok() == std::path::absolute(other).ok()
 }
 
 /// Whether a client would accept the chain's first certificate for `host`, also through a wildcard.
