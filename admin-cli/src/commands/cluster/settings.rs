@@ -37,14 +37,26 @@ impl SettingsCommand {
                 let settings = client.call(&ShowPublicSettings {}).await?;
                 CommandOutput::new(&settings, render(&settings))
             }
-            SettingsCommand::Set { mut request, no_unlimited } => {
-                if no_unlimited {
-                    request.unlimited = Some(Vec::new());
-                }
-                CommandOutput::receipt(&client.call(&*request).await?, "Updated the settings of all nodes")
+            SettingsCommand::Set { request, no_unlimited } => {
+                let request = requested_change(*request, no_unlimited)?;
+                CommandOutput::receipt(&client.call(&request).await?, "Updated the settings of all nodes")
             }
         }
     }
+}
+
+fn requested_change(
+    mut request: UpdatePublicSettings,
+    no_unlimited: bool,
+) -> Result<UpdatePublicSettings, CliError> {
+    if no_unlimited {
+        request.unlimited = Some(Vec::new());
+    }
+    // The node would answer "unchanged", and a script that has lost its options would seem to work.
+    if request == UpdatePublicSettings::default() {
+        return Err(CliError::Usage("nothing to change: `settings set --help` lists the options".into()));
+    }
+    Ok(request)
 }
 
 fn render(settings: &PublicSettingsView) -> String {
@@ -66,4 +78,18 @@ fn render(settings: &PublicSettingsView) -> String {
         text += "\nThese are from this node's cluster.toml. Until feature level 10, each node follows its own file.\n";
     }
     text
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_change_needs_an_option() {
+        let without_options = requested_change(UpdatePublicSettings::default(), false);
+        assert!(matches!(without_options, Err(CliError::Usage(_))));
+
+        let no_unlimited = requested_change(UpdatePublicSettings::default(), true).unwrap();
+        assert_eq!(no_unlimited.unlimited, Some(Vec::new()));
+    }
 }
