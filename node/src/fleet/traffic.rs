@@ -58,12 +58,8 @@ impl Fleet {
         for (service, limiter) in
             [(QueryService::Whois, whois), (QueryService::Das, das), (QueryService::Rdap, rdap)]
         {
-            networks.extend(limiter.busiest_networks(NETWORKS_MAX).into_iter().map(|it| NetworkCount {
-                service,
-                network: it.network,
-                queries: it.queries,
-                limited: it.limited,
-            }));
+            let busiest = limiter.busiest_networks(NETWORKS_MAX);
+            networks.extend(busiest.into_iter().map(|traffic| NetworkCount { service, traffic }));
         }
 
         let queries_per_minute = self.state.lock().query_rates.per_minute();

@@ -1,7 +1,6 @@
 //! Adds up the public queries of all nodes.
 
 use crate::{ApiError, Context, Query};
-use ipnet::IpNet;
 use net::{NetworkTraffic, enclosing_network};
 use registry::repository::query_rules::QueryService;
 use schemars::JsonSchema;
@@ -29,9 +28,7 @@ pub struct TrafficReport {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NetworkCount {
     pub service: QueryService,
-    pub network: IpNet,
-    pub queries: u64,
-    pub limited: u64,
+    pub traffic: NetworkTraffic,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -66,7 +63,7 @@ pub struct NodeTrafficView {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct NetworkTrafficView {
-    /// The smallest network that has all sources within one IPv4 /24 or IPv6 /56.
+    /// The source that clearly sent most queries of one IPv4 /24 or IPv6 /56, or else the smallest network that has all.
     pub network: String,
     pub service: String,
     /// It has sent at least this many.
@@ -104,10 +101,9 @@ fn busiest_networks(members: &[MemberTraffic]) -> Vec<NetworkTrafficView> {
     let mut sums: BTreeMap<(IpAddr, QueryService), NetworkSum> = BTreeMap::new();
     for member in members {
         for count in member.report.iter().flat_map(|report| &report.networks) {
-            let NetworkCount { service, network, queries, limited } = *count;
-            let traffic = NetworkTraffic { network, queries, limited };
+            let NetworkCount { service, traffic } = *count;
             let sum = sums
-                .entry((enclosing_network(network), service))
+                .entry((enclosing_network(traffic.network), service))
                 .and_modify(|sum| sum.traffic.merge(traffic))
                 .or_insert(NetworkSum { traffic, nodes: BTreeSet::new() });
             sum.nodes.insert(member.id);
@@ -115,7 +111,7 @@ fn busiest_networks(members: &[MemberTraffic]) -> Vec<NetworkTrafficView> {
     }
 
     let mut busiest = Vec::from_iter(sums.into_iter().map(|((_, service), sum)| NetworkTrafficView {
-        network: sum.traffic.network.to_string(),
+        network: sum.traffic.origin().to_string(),
         service: service.to_string(),
         queries: sum.traffic.queries,
         limited: sum.traffic.limited,
@@ -143,7 +139,7 @@ mod tests {
     }
 
     fn count(service: QueryService, network: &str, queries: u64) -> NetworkCount {
-        NetworkCount { service, network: network.parse().unwrap(), queries, limited: 1 }
+        NetworkCount { service, traffic: NetworkTraffic::of_source(network.parse().unwrap(), queries, 1) }
     }
 
     #[test]

@@ -115,6 +115,18 @@ fn traffic_names_the_smallest_network_of_its_sources_and_is_forgotten() {
 }
 
 #[test]
+fn a_scraper_is_named_without_its_neighbours_unless_it_uses_many_addresses() {
+    let sketch = TrafficSketch::new();
+    for host in 10..30 {
+        sketch.count(IpAddr::from([192, 0, 2, 10 * (host - 10)]), 1, false, Duration::ZERO);
+        sketch.count(IpAddr::from([192, 0, 2, 7]), 5, false, Duration::ZERO);
+        sketch.count(IpAddr::from([198, 51, 100, host]), 5, false, Duration::ZERO);
+    }
+    let origins = Vec::from_iter(sketch.busiest(Duration::ZERO, 10).iter().map(|it| it.origin().to_string()));
+    assert_eq!(origins, ["192.0.2.7/32", "198.51.100.0/27"]);
+}
+
+#[test]
 fn among_a_million_sources_and_10_000_rules_memory_is_bounded_and_a_heavy_source_is_found_and_limited() {
     let sources: u32 = by_size(100_000, 1_000_000);
     // Each source has a network of its own, and every tenth of the first ones has a rule.

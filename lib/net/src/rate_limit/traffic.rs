@@ -4,6 +4,7 @@
 use super::address_table::{AddressTable, Evictable};
 use crate::connections_per_source::{network_of, source_block};
 use ipnet::IpNet;
+use serde::{Deserialize, Serialize};
 use std::{cmp::Reverse, collections::BTreeMap, net::IpAddr, time::Duration};
 
 /// How many networks a period counts at once.
@@ -12,16 +13,29 @@ const PERIOD_S: u64 = 300;
 
 /// The queries of one IPv4 /24 or IPv6 /56. The counts are never too high. They are too low if others have displaced the
 /// network meanwhile.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NetworkTraffic {
     /// The smallest part of it that has all sources of these queries.
     pub network: IpNet,
     pub queries: u64,
     /// Those of them that were refused.
     pub limited: u64,
+    /// The candidate of Boyer and Moore's majority vote.
+    main_source: IpNet,
+    /// Its queries that no query of another source has cancelled.
+    lead: u64,
 }
 
 impl NetworkTraffic {
+    pub fn of_source(source: IpNet, queries: u64, limited: u64) -> NetworkTraffic {
+        NetworkTraffic { network: source, queries, limited, main_source: source, lead: queries }
+    }
+
+    /// What a rule should name. If one source clearly sent most queries, that spares its neighbours.
+    pub fn origin(&self) -> IpNet {
+        if self.lead > self.queries / 2 { self.main_source } else { self.network }
+    }
+
     /// Adds other counts of the same [`enclosing_network`].
     pub fn merge(&mut self, more: NetworkTraffic) {
         while !self.network.contains(&more.network)
@@ -29,6 +43,16 @@ impl NetworkTraffic {
         {
             self.network = wider;
         }
+
+        if more.main_source == self.main_source {
+            self.lead = self.lead.saturating_add(more.lead);
+        } else {
+            if more.lead > self.lead {
+                self.main_source = more.main_source;
+            }
+            self.lead = self.lead.abs_diff(more.lead);
+        }
+
         self.queries = self.queries.saturating_add(more.queries);
         self.limited = self.limited.saturating_add(more.limited);
     }
@@ -69,8 +93,8 @@ impl TrafficSketch {
 
     pub(super) fn count(&self, client: IpAddr, queries: u32, is_limited: bool, now: Duration) {
         let queries = u64::from(queries);
-        let network = IpNet::new_assert(source_block(client), if client.is_ipv4() { 32 } else { 64 });
-        let new = NetworkTraffic { network, queries, limited: if is_limited { queries } else { 0 } };
+        let source = IpNet::new_assert(source_block(client), if client.is_ipv4() { 32 } else { 64 });
+        let new = NetworkTraffic::of_source(source, queries, if is_limited { queries } else { 0 });
 
         let period = now.as_secs() / PERIOD_S;
         self.0[(period % 2) as usize].update(network_of(client), |counter| {
