@@ -84,7 +84,7 @@ async fn send(jobs: &Jobs, url_file: &Path, has_mail_server: bool) -> Result<(),
 
 /// Whether the checks can't run, or can't record their mail. A leader with a full disk still reads, but can't write.
 fn are_checks_stuck(job_registry: &JobRegistry) -> bool {
-    let checks = job_registry.status().into_iter().find(|status| status.name == super::job::NAME);
+    let checks = job_registry.status().into_iter().find(|status| status.name == super::JOB_NAME);
     checks.is_some_and(|status| status.overdue || status.consecutive_failures > FAILED_RUNS_MAX)
 }
 
@@ -95,7 +95,7 @@ mod tests {
     #[tokio::test]
     async fn checks_that_keep_failing_stop_the_heartbeat_until_they_run_again() {
         let job_registry = JobRegistry::default();
-        let mut checks = job_registry.register(crate::doctor::job::NAME, JobSpec::DEFAULT);
+        let mut checks = job_registry.register(crate::doctor::JOB_NAME, JobSpec::DEFAULT);
         let mut other = job_registry.register("backup", JobSpec::DEFAULT);
         let failure = || async { Err::<(), &str>("the disk is full") };
 

@@ -1,5 +1,6 @@
 //! Runs the checks regularly, notifies staff of their failures, and exports the last result.
 
+use super::JOB_NAME;
 use crate::{consensus::may_act_externally, jobs::Jobs, metrics::zones::encode_family};
 use config::ClusterFile;
 use job::JobSpec;
@@ -14,7 +15,6 @@ use std::{
 use storage::Store;
 use tokio::task::JoinSet;
 
-pub(super) const NAME: &str = "doctor";
 const SPEC: JobSpec = JobSpec {
     every: Duration::from_mins(5),
     deadline: Duration::from_mins(10),
@@ -41,9 +41,9 @@ pub fn start(
 
 /// Runs until the task is dropped. A finding doesn't fail the job, because findings have their own alert.
 async fn run_checks(jobs: Jobs, services: Arc<Services>, has_mail_server: bool) {
-    let every = jobs.job_registry.scale(NAME, SPEC.every);
-    let mut job = jobs.job_registry.register(NAME, JobSpec { every, ..SPEC });
-    let mut watch = FailureWatch::new(jobs.job_registry.speedup(NAME));
+    let every = jobs.job_registry.scale(JOB_NAME, SPEC.every);
+    let mut job = jobs.job_registry.register(JOB_NAME, JobSpec { every, ..SPEC });
+    let mut watch = FailureWatch::new(jobs.job_registry.speedup(JOB_NAME));
 
     // Without a mail server, the mails would wait until they are long outdated. Nodes can see the network differently,
     // so only the leader decides. The others watch too, so that a change of the leader doesn't begin the wait again.

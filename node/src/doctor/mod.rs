@@ -39,6 +39,7 @@ const OBSERVE_TIMEOUT: Duration = Duration::from_secs(35);
 const ZONES_TIMEOUT: Duration = Duration::from_secs(20);
 /// How long one server may take, after the look-up of its name.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(8);
+const JOB_NAME: &str = "doctor";
 const ONLY_LOOPBACK: &str = "a dev cluster contacts only loopback addresses";
 
 /// How a node is asked for its observation.

@@ -100,7 +100,7 @@ pub struct UpdatePublicSettings {
     /// Whether DAS answers one digit and closes the connection, as that of PHP Namingo
     #[arg(long, value_name = "true|false")]
     pub das_single_digit: Option<bool>,
-    /// Whether `namingo-admin drill` may cause faults
+    /// Whether drills may cause faults
     #[arg(long, value_name = "true|false")]
     pub drills: Option<bool>,
 }

@@ -67,7 +67,7 @@ const QUERIES: [&str; 4] = ["report/rows", "outcome", "disclosure/show", "zone/c
 fn requests(route: &str, fixture: &Fixture) -> Vec<Value> {
     let digest = "00".repeat(32);
     let cluster = "00112233445566778899aabbccddeeff";
-    let money = json!({"amount": "1.00 EUR"});
+    let portfolio = json!({"registrar": "alpha"});
     match route {
         "clock/advance" => vec![json!({"by": "1d"})],
         "cluster/allocate-node" => vec![json!({"role": "edge", "cluster_id": cluster})],
@@ -98,16 +98,14 @@ fn requests(route: &str, fixture: &Fixture) -> Vec<Value> {
         "domain/update" => ["serverHold", "serverDeleteProhibited"]
             .map(|status| json!({"name": "shop.example", "add": [status], "reason": "test"}))
             .into(),
-        "bulk/start" => {
-            vec![json!({"work": {"restore": {"portfolio": {"registrar": "alpha"}}}, "reason": "test"})]
-        }
+        "bulk/start" => vec![json!({"work": {"restore": {"portfolio": portfolio}}, "reason": "test"})],
         "host/update" | "contact/update" | "verification/judge" => vec![json!({"reason": "test"})],
         "contact/show" => vec![json!({"handle": "ada-1"})],
         "contact/show-as-of" => {
             vec![json!({"handle": "ada-1", "as_of": fixture.node.backend.now().to_string()})]
         }
         "money/account" | "money/close-account" => vec![json!({"currency": "EUR"})],
-        "money/pay" | "money/book" => vec![money],
+        "money/pay" | "money/book" => vec![json!({"amount": "1.00 EUR"})],
         "token/remove" => vec![json!({"id": fixture.token})],
         "disclosure/enter" => vec![json!({
             "name": "shop.invalid", "arrived": "2020-01-01", "kind": "authority", "ground": "crime", "fields": ["name"],
