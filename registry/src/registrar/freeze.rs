@@ -189,6 +189,7 @@ impl Rule for RegistrarUnfreeze {
                 // A thief may have added an endpoint, or know the secret of one.
                 super::delete::delete_webhooks(ctx, id)?;
                 auth::sign_in::end_credentials_of_registrar(ctx, id)?;
+                auth::approval::outdate_access_requests(ctx, id, &old.handle)?;
             }
             auth::end_sessions_of_registrar(ctx, id)?;
             announce_change(ctx, id, CredentialKind::Password, "")?;

@@ -7,6 +7,7 @@ mod bulk_check;
 mod change_fingerprint;
 mod decision;
 pub(crate) mod declarations;
+mod replaced_credentials;
 mod request;
 mod settings;
 mod title;
@@ -15,6 +16,7 @@ pub(super) mod when_required;
 
 pub use bulk_check::exceeds_daily_holds;
 pub use decision::{ApprovalGrant, ApprovalReject, SUMMARY_LINE_MAX, SUMMARY_LINES_MAX};
+pub(crate) use replaced_credentials::outdate_access_requests;
 pub use request::ApprovalRequest;
 pub(crate) use request::nested_command;
 pub use settings::{ApprovalSettings, ApprovalSettingsSet, settings};

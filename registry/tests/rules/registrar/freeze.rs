@@ -156,6 +156,32 @@ fn replaced_credentials_leave_users_no_way_in_but_a_new_invitation() {
 }
 
 #[test]
+fn replaced_credentials_outdate_the_requests_for_the_registrars_users() {
+    for (level, replaces, is_outdated) in [(9, true, false), (10, false, false), (10, true, true)] {
+        let fixture = Fixture::at_level(level);
+        fixture.operate(add("ada", Role::Administrator));
+        fixture.operate(add("bob", Role::Administrator));
+        let ask = |command: Command| match fixture.done(&staff("ada"), request(command)) {
+            Reply::ApprovalRequested { number, .. } => number,
+            other => panic!("nothing waits: {other:?}"),
+        };
+        let for_owner = ask(add("eve", Role::Owner));
+        let for_staff = ask(add("cleo", Role::Administrator));
+        fixture.operate(freeze("alpha"));
+        fixture.operate(unfreeze("alpha", replaces));
+
+        if is_outdated {
+            let refusal = fixture.refused(&staff("bob"), grant(for_owner));
+            assert!(matches!(refusal, Refusal::ApprovalInvalid { .. }), "{refusal}");
+            fixture.done(&staff("bob"), grant(ask(add("eve", Role::Owner))));
+        } else {
+            fixture.done(&staff("bob"), grant(for_owner));
+        }
+        fixture.done(&staff("bob"), grant(for_staff));
+    }
+}
+
+#[test]
 fn only_a_freeze_cancels_pending_transfers_at_their_deadline() {
     for (stop, expected) in [
         (freeze("alpha"), TransferStatus::ServerCancelled),
