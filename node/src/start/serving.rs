@@ -35,7 +35,7 @@ pub async fn join_and_serve(
         Ok(servers) => servers,
         Err(error) => return error,
     };
-    public_settings::log_ignored_keys(&jobs.cluster.store().view(), context.file);
+    public_settings::log_ignored_keys(&jobs.cluster.store().view(), context.file, context.dev_mode);
     report_ready(jobs, began);
 
     // A partition has no public servers of its own. It lets those of the edge answer, and never returns from here.
