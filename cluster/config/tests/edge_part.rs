@@ -89,6 +89,7 @@ fn an_edge_gets_its_settings_and_its_peers_but_no_secret() {
     for id in [2, 3] {
         let text = whole.edge_text(id).unwrap();
         assert!(!text.contains("secret"), "{text}");
+        assert!(!text.contains("cluster init"), "{text}");
 
         let part = parse(&text);
         assert_eq!(part.nodes[&id], whole.nodes[&id]);

@@ -1,7 +1,7 @@
 //! The part of `cluster.toml` that an edge gets. Its machine is less trusted, so a key stays behind unless it is listed
 //! here.
 
-use super::{ClusterFile, ConfigError};
+use super::{ClusterFile, ConfigError, write::HEADER};
 use crate::{CertificateSource, NodeAddress, TlsService, paths};
 use std::collections::BTreeSet;
 use toml::Value;
@@ -76,9 +76,10 @@ impl ClusterFile {
             let reason = "this is not an edge; voters and standbys need the whole file";
             return Err(ConfigError::new(&self.path, None, &format!("node.{id}"), reason));
         }
-        let part = self.edge_part(id)?;
+        let text = self.edge_part(id)?.to_string();
+        let part = text.trim_start_matches(HEADER);
         Ok(format!(
-            "# Only the part for edge {id}. To add, replace or restore nodes, use a voter's file.\n#\n{part}"
+            "# Only the part for edge {id}. To add, replace or restore nodes, use a voter's file.\n{part}"
         ))
     }
 

@@ -7,14 +7,15 @@ use super::{
 use crate::RepositoryConfig;
 use std::fmt::{self, Display, Formatter, Write};
 
+pub(super) const HEADER: &str = "\
+    # The nodes that bootstrap a cluster. `namingo-admin cluster init --config cluster.toml` creates their\n\
+    # certificates and keys. `namingo-node run --config cluster.toml --id 1` starts node 1. Once the cluster is\n\
+    # running, it keeps its own list of members. This file then only says where the nodes listen.\n";
+
 impl Display for ClusterFile {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        f.write_str(
-            "# The nodes that bootstrap a cluster. `namingo-admin cluster init --config cluster.toml` creates their\n\
-             # certificates and keys. `namingo-node run --config cluster.toml --id 1` starts node 1. Once the cluster is\n\
-             # running, it keeps its own list of members. This file then only says where the nodes listen.\n\n\
-             [cluster]\n",
-        )?;
+        f.write_str(HEADER)?;
+        f.write_str("\n[cluster]\n")?;
         key(f, "name", &quoted(&self.name), "display name; also in certificates")?;
         key(
             f,
