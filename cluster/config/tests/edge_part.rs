@@ -134,6 +134,32 @@ fn the_surplus_of_a_file_is_named_without_its_values() {
     assert!(parse(&own).surplus_for_edge(3).is_empty());
 }
 
+#[test]
+fn a_password_in_a_url_is_a_secret() {
+    let whole = parse(WHOLE);
+    assert!(whole.has_secret_urls());
+
+    let part = whole.edge_text(3).unwrap();
+    assert!(!parse(&part).has_secret_urls());
+    assert!(parse(&part.replace("http://127", "http://user:password@127")).has_secret_urls());
+}
+
+#[test]
+fn the_secret_files_of_a_former_voter_are_found_but_not_the_template_of_the_package() {
+    let machine = tempfile::tempdir().unwrap();
+    let part = parse(WHOLE).edge_text(2).unwrap();
+    let file = ClusterFile::parse(&machine.path().join("cluster.toml"), &part).unwrap();
+    let password = machine.path().join("mail.password");
+    let credentials = machine.path().join("s3-credentials");
+
+    fs::write(&credentials, "[default]\n#aws_secret_access_key =\n").unwrap();
+    assert!(file.secret_files_beside().is_empty());
+
+    fs::write(&credentials, "[default]\naws_secret_access_key = secret\n").unwrap();
+    fs::write(&password, "secret\n").unwrap();
+    assert_eq!(file.secret_files_beside(), [password, credentials]);
+}
+
 /// Lets a node of the cluster in `authority` join, with its file at `config`.
 fn invite(authority: &Path, node: u64, config: &Path) {
     let free = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();

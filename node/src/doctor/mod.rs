@@ -186,6 +186,7 @@ impl Observer {
             certificates,
             edge_certificate_problem,
             edge_file_surplus: self.edge_file_surplus(),
+            edge_secret_files: self.edge_secret_files(),
             acme_services: self.acme_services(),
             rdap_url: self.file.nodes[&cluster.id()].addresses.rdap_url.clone(),
             rdap_https: self.file.nodes[&cluster.id()].https.rdap_https.clone(),

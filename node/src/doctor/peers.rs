@@ -31,16 +31,36 @@ impl Observer {
 
     /// Reads the files as they are now, because a thief would get those.
     pub(super) fn edge_file_surplus(&self) -> Option<EdgeFileSurplus> {
-        let id = self.jobs.cluster.id();
-        if self.file.nodes[&id].role.holds_keys() || self.file.is_needed_whole() {
+        if !self.is_machine_of_edge() {
             return None;
         }
 
+        let id = self.jobs.cluster.id();
         let current = std::path::absolute(&self.file.path).unwrap_or_else(|_| self.file.path.clone());
-        [current.clone(), paths::previous(&current)].into_iter().find_map(|path| {
-            let sections = ClusterFile::load(&path).ok()?.surplus_for_edge(id);
-            (!sections.is_empty()).then(|| EdgeFileSurplus { path: path.display().to_string(), sections })
-        })
+        let copies = [current.clone(), paths::previous(&current)].into_iter().filter_map(|path| {
+            let file = ClusterFile::load(&path).ok()?;
+            let sections = file.surplus_for_edge(id);
+            let has_secrets = file.has_secret_urls();
+            (!sections.is_empty()).then(|| EdgeFileSurplus {
+                path: path.display().to_string(),
+                sections,
+                has_secrets,
+            })
+        });
+        // The first with secrets, or else the first.
+        copies.min_by_key(|copy| !copy.has_secrets)
+    }
+
+    pub(super) fn edge_secret_files(&self) -> Vec<String> {
+        if !self.is_machine_of_edge() {
+            return Vec::new();
+        }
+        self.file.secret_files_beside().iter().map(|path| path.display().to_string()).collect()
+    }
+
+    /// Whether this node is an edge, and nothing else on its machine needs a voter's files.
+    fn is_machine_of_edge(&self) -> bool {
+        !self.file.nodes[&self.jobs.cluster.id()].role.holds_keys() && !self.file.is_needed_whole()
     }
 
     /// [`Observer::primaries`], after looking up their host names again.

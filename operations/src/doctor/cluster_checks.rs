@@ -32,6 +32,7 @@ pub(super) fn check(cluster: &ClusterStatus, seen: &Observations) -> Vec<DoctorF
     for (id, node) in &seen.nodes {
         found.extend(clock(*id, node.clock));
         found.extend(node.edge_file_surplus.as_ref().map(|surplus| edge_file(*id, surplus)));
+        found.extend(edge_secrets(*id, &node.edge_secret_files));
         found.extend(node.memory_shortage.map(|shortage| {
             Memory.warning(&node_subject(*id), shortage.message(*id)).with_step(shortage.step(*id))
         }));
@@ -206,14 +207,27 @@ fn common_settings(seen: &Observations) -> Vec<DoctorFinding> {
     differences(seen, |node| node.common_settings.as_ref()).into_iter().map(finding).collect()
 }
 
-fn edge_file(id: u64, EdgeFileSurplus { path, sections }: &EdgeFileSurplus) -> DoctorFinding {
+fn edge_file(id: u64, EdgeFileSurplus { path, sections, has_secrets }: &EdgeFileSurplus) -> DoctorFinding {
     let sections = comma_separated(sections.iter());
     let message = format!("Node {id} is an edge, but {path} has more than its part: {sections}.");
     let step = format!(
         "On its machine, replace cluster.toml with the output of `namingo-admin cluster edge-config {id}`, and \
          delete all copies of the old file. Then change each password or key that was in its URLs."
     );
-    Settings.warning(&format!("node-{id}/edge-file"), message).with_step(step)
+    let subject = format!("node-{id}/edge-file");
+    let finding =
+        if *has_secrets { Settings.failure(&subject, message) } else { Settings.warning(&subject, message) };
+    finding.with_step(step)
+}
+
+fn edge_secrets(id: u64, files: &[String]) -> Option<DoctorFinding> {
+    if files.is_empty() {
+        return None;
+    }
+    let files = comma_separated(files.iter().map(|file| file.escape_debug()));
+    let message = format!("Node {id} is an edge, but its machine has secrets of a voter: {files}.");
+    let step = "Delete these files, and replace each secret at its provider.";
+    Some(Settings.failure(&format!("node-{id}/edge-secrets"), message).with_step(step))
 }
 
 /// Finds the pairs of voters that are too far apart. A busy node measures too much, so the shorter figure of the two

@@ -109,6 +109,8 @@ pub struct NodeObservation {
     pub edge_certificate_problem: Option<String>,
     /// Of an edge: a copy of `cluster.toml` that has more than its part.
     pub edge_file_surplus: Option<EdgeFileSurplus>,
+    /// Of an edge: the files that have a voter's secrets.
+    pub edge_secret_files: Vec<String>,
     /// The services whose certificates come from the ACME server.
     pub acme_services: BTreeSet<String>,
     pub rdap_url: Option<String>,
@@ -125,6 +127,8 @@ pub struct NodeObservation {
 pub struct EdgeFileSurplus {
     pub path: String,
     pub sections: BTreeSet<String>,
+    /// Whether the file has a password, or may have a key.
+    pub has_secrets: bool,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

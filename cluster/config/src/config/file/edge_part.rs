@@ -3,7 +3,11 @@
 
 use super::{ClusterFile, ConfigError, write::HEADER};
 use crate::{CertificateSource, NodeAddress, TlsService, paths};
-use std::collections::BTreeSet;
+use std::{
+    collections::BTreeSet,
+    fs,
+    path::{Path, PathBuf},
+};
 use toml::Value;
 
 const GENERAL: &[&str] = &[
@@ -98,6 +102,29 @@ impl ClusterFile {
             });
         }
         surplus
+    }
+
+    /// Whether a URL has a password, or may have a key. Those of feeds and of the verification service can have one anywhere.
+    pub fn has_secret_urls(&self) -> bool {
+        let has_proxy_password = self.http_proxy.as_ref().is_some_and(|proxy| proxy.url.password().is_some());
+        has_proxy_password || !self.feeds.is_empty() || self.service.is_some()
+    }
+
+    /// The files beside this one that have a voter's secrets. An edge's part doesn't name them, so these are the usual names.
+    pub fn secret_files_beside(&self) -> Vec<PathBuf> {
+        let mut found = Vec::new();
+        let password = self.resolve(Path::new("mail.password"));
+        if fs::metadata(&password).is_ok_and(|file| file.len() > 0) {
+            found.push(password);
+        }
+
+        // The package creates this file on every machine, with its keys commented out.
+        let credentials = self.resolve(Path::new("s3-credentials"));
+        let is_key = |line: &str| line.trim_start().to_ascii_lowercase().starts_with("aws_secret_access_key");
+        if fs::read_to_string(&credentials).is_ok_and(|text| text.lines().any(is_key)) {
+            found.push(credentials);
+        }
+        found
     }
 
     /// Whether this machine has the authority, a voter or a standby. They need the whole file, also beside an edge.
