@@ -303,4 +303,15 @@ mod tests {
         }
         assert!(!unknown(&cluster).step.unwrap().contains("too slow"));
     }
+
+    #[test]
+    fn a_secret_at_an_edge_is_a_failure() {
+        for (has_secrets, expected) in [(false, "warning"), (true, "failure")] {
+            let sections = BTreeSet::from(["http_proxy".to_owned()]);
+            let surplus = EdgeFileSurplus { path: "cluster.toml".into(), sections, has_secrets };
+            assert_eq!(edge_file(4, &surplus).state(), expected);
+        }
+        assert!(edge_secrets(4, &[]).is_none());
+        assert_eq!(edge_secrets(4, &["mail.password".to_owned()]).unwrap().state(), "failure");
+    }
 }
