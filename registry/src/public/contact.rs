@@ -73,7 +73,8 @@ pub(super) struct ContactSource {
 impl ContactSource {
     pub(super) fn load(db: &impl Read, id: ContactId) -> Result<Option<ContactSource>, StorageError> {
         let Some(stored) = db.get(&CONTACT, &id)? else { return Ok(None) };
-        let is_queryable = contact::is_found_by_roid(db, id, &stored)?;
+        // Only a name makes it matter, so most contacts need no second read.
+        let is_queryable = may_be_named(&stored.public) && contact::is_found_by_roid(db, id, &stored)?;
         let Contact {
             roid,
             public,

@@ -55,37 +55,37 @@ pub(super) type DerivedRow = Result<Option<Vec<u8>>, StorageError>;
 /// Keys in ascending order. They may repeat, and need not have a row.
 pub(super) type RawKeys<'a> = Box<dyn Iterator<Item = Result<RawKey, StorageError>> + 'a>;
 
-type RowFn = fn(&Deriver<'_>, &RawKey) -> DerivedRow;
+/// Takes the key and the stored value of a row of the source table.
+type MapFn = fn(&Deriver<'_>, &RawKey, &[u8]) -> DerivedRow;
+type JoinFn = fn(&Deriver<'_>, &RawKey) -> DerivedRow;
 type KeysFn = for<'a> fn(&'a Deriver<'a>) -> Result<RawKeys<'a>, StorageError>;
 
 /// Where the rows of one public table come from.
 pub(super) struct Derivation {
     pub(super) table: TableMeta,
-    pub(super) keys: DerivedKeys,
-    /// `None`: the stored row is copied.
-    row: Option<RowFn>,
+    pub(super) rows: RowSource,
 }
 
-pub(super) enum DerivedKeys {
-    /// Only the keys of this table can have a row.
-    Of(TableMeta),
-    Listed(KeysFn),
+#[derive(Clone, Copy)]
+pub(super) enum RowSource {
+    Mapped { source: TableMeta, row: MapFn },
+    Joined { keys: KeysFn, row: JoinFn },
 }
 
 impl Derivation {
     /// A table whose rows are public as they are.
     const fn copy(table: TableMeta) -> Derivation {
-        Derivation { table, keys: DerivedKeys::Of(table), row: None }
+        Derivation::map(table, table, copied_row)
     }
 
     /// A table with at most one row for each row of `source`, under the same key.
-    const fn map(table: TableMeta, source: TableMeta, row: RowFn) -> Derivation {
-        Derivation { table, keys: DerivedKeys::Of(source), row: Some(row) }
+    const fn map(table: TableMeta, source: TableMeta, row: MapFn) -> Derivation {
+        Derivation { table, rows: RowSource::Mapped { source, row } }
     }
 
     /// A table with keys of its own.
-    const fn join(table: TableMeta, keys: KeysFn, row: RowFn) -> Derivation {
-        Derivation { table, keys: DerivedKeys::Listed(keys), row: Some(row) }
+    const fn join(table: TableMeta, keys: KeysFn, row: JoinFn) -> Derivation {
+        Derivation { table, rows: RowSource::Joined { keys, row } }
     }
 
     /// # Errors
@@ -96,19 +96,12 @@ impl Derivation {
     }
 
     pub(super) fn derive(&self, deriver: &Deriver<'_>, key: &RawKey) -> DerivedRow {
-        match self.row {
-            Some(row) => row(deriver, key),
-            None => deriver.db.get_raw(self.table, key),
-        }
-    }
-
-    fn all_keys<'a>(&self, deriver: &'a Deriver<'a>) -> Result<RawKeys<'a>, StorageError> {
-        match self.keys {
-            DerivedKeys::Of(source) => {
-                let rows = deriver.db.raw_rows(source, Bound::Unbounded);
-                Ok(raw_keys(rows.map(|row| row.map(|(key, _)| key))))
-            }
-            DerivedKeys::Listed(keys) => keys(deriver),
+        match self.rows {
+            RowSource::Mapped { source, row } => match deriver.db.get_raw(source, key)? {
+                Some(stored) => row(deriver, key, &stored),
+                None => Ok(None),
+            },
+            RowSource::Joined { row, .. } => row(deriver, key),
         }
     }
 }
@@ -119,12 +112,33 @@ pub(super) struct Deriver<'a> {
     pub(super) tlds: Arc<TldCache>,
     pub(super) list_parts: RefCell<PartReader>,
     contacts: RefCell<BTreeMap<ContactId, Rc<LinkedContact>>>,
+    /// The contacts that may be named, in order, if all rows are derived. One scan costs far less than a look-up for each
+    /// link and each ROID.
+    nameable: Option<Vec<ContactId>>,
 }
 
 impl<'a> Deriver<'a> {
     pub(super) fn new(db: &'a Tx) -> Result<Deriver<'a>, StorageError> {
         let tlds = db.cached(TLD.meta(), TldCache::load)?;
-        Ok(Deriver { db, tlds, list_parts: RefCell::default(), contacts: RefCell::default() })
+        Ok(Deriver { db, tlds, list_parts: RefCell::default(), contacts: RefCell::default(), nameable: None })
+    }
+
+    fn for_all_rows(db: &'a Tx) -> Result<Deriver<'a>, StorageError> {
+        let mut nameable = Vec::new();
+        if !db.is_public() {
+            for row in db.range(&CONTACT, ..) {
+                let (id, stored) = row?;
+                if contact::may_be_named(&stored.public) {
+                    nameable.push(id);
+                }
+            }
+        }
+        Ok(Deriver { nameable: Some(nameable), ..Deriver::new(db)? })
+    }
+
+    /// Whether it is known without a look-up that no domain shows this contact's name.
+    pub(super) fn is_known_unnamed(&self, id: ContactId) -> bool {
+        self.nameable.as_ref().is_some_and(|nameable| nameable.binary_search(&id).is_err())
     }
 
     pub(super) fn tld_of(&self, domain: &DomainName) -> Option<&Tld> {
@@ -160,6 +174,10 @@ pub(super) fn raw_keys<'a, K: Key + 'a>(
     Box::new(keys.map(|key| key.map(|key| RawKey::of(&key))))
 }
 
+fn copied_row(_: &Deriver<'_>, _: &RawKey, stored: &[u8]) -> DerivedRow {
+    Ok(Some(stored.to_vec()))
+}
+
 fn only_key<'a>(_: &'a Deriver<'a>) -> Result<RawKeys<'a>, StorageError> {
     Ok(raw_keys(std::iter::once(Ok(0_u8))))
 }
@@ -179,29 +197,34 @@ pub fn derive_all<E: From<StorageError>>(
     emit: &mut dyn FnMut(TableMeta, &[u8], &[u8]) -> Result<(), E>,
 ) -> Result<(), E> {
     let db = view.draft();
-    let deriver = Deriver::new(&db)?;
+    let deriver = Deriver::for_all_rows(&db)?;
     let mut derivations = Vec::from_iter(DERIVATIONS);
     derivations.sort_by_key(|derivation| derivation.table.id);
 
     for derivation in derivations {
         let table = derivation.table;
-        if derivation.row.is_none() || db.is_public() {
-            for row in db.raw_rows(table, Bound::Unbounded) {
-                let (key, value) = row?;
-                emit(table, key.as_bytes(), &value)?;
+        let rows = if db.is_public() { Derivation::copy(table).rows } else { derivation.rows };
+        match rows {
+            RowSource::Mapped { source, row } => {
+                for stored in db.raw_rows(source, Bound::Unbounded) {
+                    let (key, stored) = stored?;
+                    if let Some(value) = row(&deriver, &key, &stored)? {
+                        emit(table, key.as_bytes(), &value)?;
+                    }
+                }
             }
-            continue;
-        }
-
-        let mut last: Option<RawKey> = None;
-        for key in derivation.all_keys(&deriver)? {
-            let key = key?;
-            if last.as_ref() != Some(&key)
-                && let Some(value) = derivation.derive(&deriver, &key)?
-            {
-                emit(table, key.as_bytes(), &value)?;
+            RowSource::Joined { keys, row } => {
+                let mut last: Option<RawKey> = None;
+                for key in keys(&deriver)? {
+                    let key = key?;
+                    if last.as_ref() != Some(&key)
+                        && let Some(value) = row(&deriver, &key)?
+                    {
+                        emit(table, key.as_bytes(), &value)?;
+                    }
+                    last = Some(key);
+                }
             }
-            last = Some(key);
         }
     }
     Ok(())

@@ -21,7 +21,7 @@ use crate::{
 };
 use serde::{Deserialize, Serialize};
 use std::ops::Bound;
-use storage::{KeyFilter, RawKey, Read, Record, StorageError, View};
+use storage::{KeyFilter, RawKey, Read, Record, StorageError, View, codec};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DomainRow {
@@ -228,9 +228,9 @@ pub(crate) fn registered_variants(
     })
 }
 
-pub(super) fn row(deriver: &Deriver<'_>, key: &RawKey) -> DerivedRow {
+pub(super) fn row(deriver: &Deriver<'_>, key: &RawKey, stored: &[u8]) -> DerivedRow {
     let name: DomainName = key.parse()?;
-    let Some(stored) = deriver.db.get(&DOMAIN, &name)? else { return Ok(None) };
+    let stored: Domain = codec::decode_record(stored)?;
     let policy = deriver.tld_of(&name).map(|tld| &tld.policy);
 
     let mut is_suspended = false;
@@ -260,7 +260,7 @@ pub(super) fn row(deriver: &Deriver<'_>, key: &RawKey) -> DerivedRow {
 }
 
 /// A case that suspends no domain changes no answer, and so has no row.
-pub(super) fn case_row(deriver: &Deriver<'_>, key: &RawKey) -> DerivedRow {
+pub(super) fn case_row(deriver: &Deriver<'_>, key: &RawKey, _: &[u8]) -> DerivedRow {
     let key: (ContactId, DomainName) = key.parse()?;
     if !indexes::is_counted(deriver.db, key.0)? {
         return Ok(None);

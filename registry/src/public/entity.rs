@@ -19,7 +19,7 @@ use crate::{
     verification::Claims,
 };
 use std::collections::BTreeSet;
-use storage::{RawKey, Read, StorageError, View};
+use storage::{RawKey, Read, StorageError, View, codec};
 
 /// How many domains of a contact are read for its roles. One with more has them counted, except while the indexes are built.
 const LINKS_MAX: usize = 4000;
@@ -129,13 +129,16 @@ fn names_contact(deriver: &Deriver<'_>, id: ContactId, name: &DomainName) -> Res
     Ok(is_named_as_registrant && deriver.db.get(&DOMAIN, name)?.is_some_and(|it| it.registrant == Some(id)))
 }
 
-pub(super) fn link_row(deriver: &Deriver<'_>, key: &RawKey) -> DerivedRow {
+pub(super) fn link_row(deriver: &Deriver<'_>, key: &RawKey, _: &[u8]) -> DerivedRow {
     let link: (ContactId, DomainName) = key.parse()?;
-    index_row(names_contact(deriver, link.0, &link.1)? && deriver.db.contains(&DOMAIN_CONTACT, &link)?)
+    index_row(!deriver.is_known_unnamed(link.0) && names_contact(deriver, link.0, &link.1)?)
 }
 
-pub(super) fn roid_row(deriver: &Deriver<'_>, key: &RawKey) -> DerivedRow {
-    let Some(id) = deriver.db.get(&CONTACT_ROID, &key.parse()?)? else { return Ok(None) };
+pub(super) fn roid_row(deriver: &Deriver<'_>, _: &RawKey, stored: &[u8]) -> DerivedRow {
+    let id: ContactId = codec::decode_record(stored)?;
+    if deriver.is_known_unnamed(id) {
+        return Ok(None);
+    }
     encode(is_named_anywhere(deriver, id)?.then_some(id))
 }
 

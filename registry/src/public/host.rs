@@ -10,7 +10,7 @@ use crate::{
 };
 use serde::{Deserialize, Serialize};
 use std::net::IpAddr;
-use storage::{RawKey, Read, Record, StorageError};
+use storage::{RawKey, Read, Record, StorageError, codec};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HostRow {
@@ -66,10 +66,13 @@ pub(crate) fn host(db: &impl Read, id: HostId) -> Result<Option<HostRow>, Storag
         return db.get(&PUBLIC_HOST, &id);
     }
 
-    let Some(stored) = db.get(&HOST, &id)? else { return Ok(None) };
+    db.get(&HOST, &id)?.map(|stored| derive_host(db, id, stored)).transpose()
+}
+
+fn derive_host(db: &impl Read, id: HostId, stored: Host) -> Result<HostRow, StorageError> {
     let sponsor = stored.present_sponsor(db)?;
     let statuses = restriction::with_cover(db, id.0, Some(sponsor), stored.statuses)?;
-    Ok(Some(HostRow { sponsor, statuses, ..HostRow::of(stored) }))
+    Ok(HostRow { sponsor, statuses, ..HostRow::of(stored) })
 }
 
 /// A host that a domain names. It costs one read.
@@ -103,11 +106,11 @@ fn is_shown(db: &impl Read, (id, name): &(HostId, DomainName)) -> Result<bool, S
     Ok(db.get(&DOMAIN, name)?.is_some_and(|domain| domain.hosts.contains(id)))
 }
 
-pub(super) fn link_row(deriver: &Deriver<'_>, key: &RawKey) -> DerivedRow {
+pub(super) fn link_row(deriver: &Deriver<'_>, key: &RawKey, _: &[u8]) -> DerivedRow {
     let link: (HostId, DomainName) = key.parse()?;
-    index_row(deriver.db.contains(&DOMAIN_HOST, &link)? && is_shown(deriver.db, &link)?)
+    index_row(is_shown(deriver.db, &link)?)
 }
 
-pub(super) fn row(deriver: &Deriver<'_>, key: &RawKey) -> DerivedRow {
-    encode(host(deriver.db, key.parse()?)?)
+pub(super) fn row(deriver: &Deriver<'_>, key: &RawKey, stored: &[u8]) -> DerivedRow {
+    encode(Some(derive_host(deriver.db, key.parse()?, codec::decode_record(stored)?)?))
 }

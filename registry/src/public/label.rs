@@ -4,12 +4,12 @@
 use super::derivation::{DerivedRow, Deriver, RawKeys, encode, raw_keys};
 use crate::{
     Timestamp, TldId,
-    engine::tables::{DOMAIN, IDN_LABEL, IDN_STATE, VARIANT_SET},
+    engine::tables::DOMAIN,
     idn::{IdnState, VariantSet},
     tld::{self, LabelEntry, ReservationType},
 };
 use std::collections::BTreeSet;
-use storage::{RawKey, Read, StorageError};
+use storage::{RawKey, Read, StorageError, codec};
 
 /// A long change to the lists is in effect before it is written, so its labels are among these.
 pub(super) fn keys<'a>(deriver: &'a Deriver<'a>) -> Result<RawKeys<'a>, StorageError> {
@@ -48,22 +48,22 @@ fn is_taken(deriver: &Deriver<'_>, tld: TldId, label: &str) -> Result<bool, Stor
     Ok(public_entry(deriver, tld, label)?.is_some())
 }
 
-pub(super) fn idn_state_row(deriver: &Deriver<'_>, key: &RawKey) -> DerivedRow {
-    encode(deriver.db.get(&IDN_STATE, &key.parse()?)?.map(IdnState::into_public))
+pub(super) fn idn_state_row(_: &Deriver<'_>, _: &RawKey, stored: &[u8]) -> DerivedRow {
+    encode(Some(IdnState::into_public(codec::decode_record(stored)?)))
 }
 
-pub(super) fn idn_label_row(deriver: &Deriver<'_>, key: &RawKey) -> DerivedRow {
+pub(super) fn idn_label_row(deriver: &Deriver<'_>, key: &RawKey, stored: &[u8]) -> DerivedRow {
     let (tld, label): (TldId, String) = key.parse()?;
     if !is_taken(deriver, tld, &label)? {
         return Ok(None);
     }
-    deriver.db.get_raw(IDN_LABEL.meta(), key)
+    Ok(Some(stored.to_vec()))
 }
 
-pub(super) fn variant_set_row(deriver: &Deriver<'_>, key: &RawKey) -> DerivedRow {
+pub(super) fn variant_set_row(deriver: &Deriver<'_>, key: &RawKey, stored: &[u8]) -> DerivedRow {
     let key: (TldId, String) = key.parse()?;
     let mut taken = BTreeSet::new();
-    for label in deriver.db.get(&VARIANT_SET, &key)?.unwrap_or_default().0 {
+    for label in codec::decode_record::<VariantSet>(stored)?.0 {
         if is_taken(deriver, key.0, &label)? {
             taken.insert(label);
         }

@@ -7,7 +7,7 @@ use crate::{
     registrar::{Registrar, RegistrarProfile},
 };
 use serde::{Deserialize, Serialize};
-use storage::{RawKey, Read, Record, StorageError};
+use storage::{RawKey, Read, Record, StorageError, codec};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RegistrarRow {
@@ -64,6 +64,6 @@ pub(crate) fn registrar_ids(db: &impl Read, from: RegistrarId) -> Result<Vec<Reg
     }
 }
 
-pub(super) fn row(deriver: &Deriver<'_>, key: &RawKey) -> DerivedRow {
-    encode(registrar(deriver.db, key.parse()?)?)
+pub(super) fn row(_: &Deriver<'_>, _: &RawKey, stored: &[u8]) -> DerivedRow {
+    encode(Some(RegistrarRow::of(codec::decode_record(stored)?)))
 }

@@ -4,25 +4,24 @@
 use super::derivation::{DerivedRow, Deriver, encode};
 use crate::{
     Timestamp,
-    engine::tables::{QUERY_RULE, REPOSITORY, TLD},
     repository::{
         Repository, RepositorySettings,
         query_rules::{QueryRule, StoredQueryRule},
     },
     tld::{LabelPattern, Policy, Tld},
 };
-use storage::{RawKey, Read};
+use storage::{RawKey, codec};
 
-pub(super) fn repository_row(deriver: &Deriver<'_>, key: &RawKey) -> DerivedRow {
-    encode(deriver.db.get(&REPOSITORY, &key.parse()?)?.map(public_repository))
+pub(super) fn repository_row(_: &Deriver<'_>, _: &RawKey, stored: &[u8]) -> DerivedRow {
+    encode(Some(public_repository(codec::decode_record(stored)?)))
 }
 
-pub(super) fn tld_row(deriver: &Deriver<'_>, key: &RawKey) -> DerivedRow {
-    encode(deriver.db.get(&TLD, &key.parse()?)?.map(public_tld))
+pub(super) fn tld_row(_: &Deriver<'_>, _: &RawKey, stored: &[u8]) -> DerivedRow {
+    encode(Some(public_tld(codec::decode_record(stored)?)))
 }
 
-pub(super) fn query_rule_row(deriver: &Deriver<'_>, key: &RawKey) -> DerivedRow {
-    encode(deriver.db.get(&QUERY_RULE, &key.parse()?)?.map(public_query_rule))
+pub(super) fn query_rule_row(_: &Deriver<'_>, _: &RawKey, stored: &[u8]) -> DerivedRow {
+    encode(Some(public_query_rule(codec::decode_record(stored)?)))
 }
 
 fn public_query_rule(StoredQueryRule { rule, reason: _ }: StoredQueryRule) -> StoredQueryRule {

@@ -3,7 +3,7 @@
 
 use super::{
     contact::{ContactSource, LinkedContact, claim_sets, look_alike},
-    derivation::{DERIVATIONS, DerivedKeys, Deriver},
+    derivation::{DERIVATIONS, Deriver, RowSource},
     drop_list,
 };
 use crate::{
@@ -70,7 +70,7 @@ pub(super) fn keys(
     let mut stale =
         StaleKeys { deriver: after, db: after.db, keys: Vec::with_capacity(8), is_too_large: false };
     for derivation in DERIVATIONS {
-        let DerivedKeys::Of(source) = derivation.keys else { continue };
+        let RowSource::Mapped { source, .. } = derivation.rows else { continue };
         for row in tracked.of(source) {
             stale.push(StaleKey { table: derivation.table.id, key: row.raw_key(), is_new: row.is_new() });
         }
