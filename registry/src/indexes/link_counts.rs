@@ -6,8 +6,9 @@
 //! Counting an object's links on every write would cost more than the counts. So only the writes of one domain in 256
 //! check whether its objects have passed their limit. An object is therefore found a few hundred links late.
 //!
-//! From level 10, contacts are checked at each new link. The public rows of domains contain their uncounted contacts, so
-//! the limits here bound what one write to a contact costs the voters and sends to the edges.
+//! The public rows of domains contain their uncounted contacts, so the limits here bound what one write to a contact costs
+//! the voters and sends to the edges. From level 10, contacts are therefore checked more often, and by a choice that a
+//! registrar can't foresee.
 
 use super::{BuildProgress, entry::Entry, has_objects};
 use crate::{
@@ -29,6 +30,10 @@ use storage::{Index, Read, StorageError, Tx, codec};
 const CONTACT_LINKS_MAX: usize = 500;
 /// The same for a host. Only a rename and a refused delete read its links.
 const HOST_LINKS_MAX: usize = 2000;
+/// From level 10, one write in this many checks the contacts of a domain that is not large.
+const CONTACT_CHECK_PERIOD: u64 = 64;
+/// One domain in this many checks its other objects.
+const CHECK_PERIOD: u64 = 256;
 /// With more bytes that a TLD could show, a contact is counted whatever its links.
 const CONTACT_BYTES_MAX: usize = 900;
 /// The most that an uncounted contact adds to a domain's public row.
@@ -226,21 +231,26 @@ pub(super) fn count_large_objects(
     old: Option<&Domain>,
     domain: &Domain,
 ) -> Result<(), StorageError> {
-    let checks_each_link = Feature::PublicEdges.is_on(&*tx)?;
-    if checks_each_link && let Some(id) = contact_past_limit(&*tx, old, domain)? {
+    let has_public_rows = Feature::PublicEdges.is_on(&*tx)?;
+    if has_public_rows && let Some(id) = contact_past_limit(&*tx, old, domain)? {
         begin_counting(tx, progress, &DOMAIN_CONTACT, id)?;
     }
 
-    // Multiplying by 2^64 divided by the golden ratio spreads the chosen ids evenly.
-    if domain.id.0.wrapping_mul(0x9E37_79B9_7F4A_7C15) >> 56 != 0 {
+    if !is_chosen(domain.id.0, CHECK_PERIOD) {
         return Ok(());
     }
-    if !checks_each_link {
+    if !has_public_rows {
         for id in domain.contact_ids() {
             count_if_large(tx, progress, &DOMAIN_CONTACT, id, CONTACT_LINKS_MAX)?;
         }
     }
     domain.hosts.iter().try_for_each(|id| count_if_large(tx, progress, &DOMAIN_HOST, *id, HOST_LINKS_MAX))
+}
+
+/// Whether a number is one of every `period`, which is a power of two.
+fn is_chosen(number: u64, period: u64) -> bool {
+    // Multiplying by 2^64 divided by the golden ratio spreads the chosen numbers evenly.
+    number.wrapping_mul(0x9E37_79B9_7F4A_7C15) <= u64::MAX / period
 }
 
 /// The uncounted contact of a domain that is furthest past its limit. The others wait for a later write, because
@@ -256,6 +266,11 @@ fn contact_past_limit(
     }
     let bytes = codec::inspect_record(domain, <[u8]>::len) + contacts.len() * INLINE_BYTES_MAX;
     let is_large = bytes > DOMAIN_BYTES_MAX;
+    // A registrar can steer a domain's id, but not the millisecond at which the leader takes its command.
+    let draw = domain.id.0.wrapping_add_signed(db.header().state_time);
+    if !is_large && !is_chosen(draw, CONTACT_CHECK_PERIOD) {
+        return Ok(None);
+    }
 
     let mut most = if is_large { LARGE_DOMAIN_LINKS_MAX } else { CONTACT_LINKS_MAX };
     let mut found = None;

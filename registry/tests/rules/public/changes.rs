@@ -168,8 +168,8 @@ fn a_contact_with_many_links_changes_none_of_its_domains() {
     while !pair.voter.view().has(&COUNTED_OBJECT, &id.0).unwrap() {
         pair.done(&ALPHA, create(thick(&names.next().unwrap())));
     }
-    // Its other contacts have as many links, and each write counts one.
-    assert!(public::domain_names(&pair.voter.view(), Bound::Unbounded).count() <= 504);
+    // Its other contacts have as many links, and each write that checks them counts one.
+    assert!(public::domain_names(&pair.voter.view(), Bound::Unbounded).count() <= 1000);
     pair.assert_same_rows();
 
     let show = |pair: &Pair| {
