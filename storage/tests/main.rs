@@ -3,6 +3,7 @@
 #![allow(clippy::disallowed_methods, reason = "the files of tests need no sync")]
 #![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
 
+mod compaction;
 mod damaged_files;
 mod fault_injection;
 mod key_filter;

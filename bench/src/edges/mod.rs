@@ -9,12 +9,14 @@ use crate::{
     report::median,
 };
 use serde::Serialize;
-use std::{error::Error, path::PathBuf};
+use std::{error::Error, path::PathBuf, thread::sleep, time::Duration};
 use version::Version;
 
 /// The ports of the second registry lie between those of the first.
 const PORT_STEP: u16 = 3;
 const EDGES: u16 = 2;
+/// Until an edge has flushed the last renewals, and then compacted its state file.
+const SETTLING_TIME: Duration = Duration::from_secs(80);
 
 type Figure = Result<f64, Box<dyn Error>>;
 
@@ -104,6 +106,8 @@ impl Comparison {
         let joined = self.measure("an edge's files after its join (MiB)", 1, |it| Ok(it.edge_mib()))?;
 
         self.measure("a year of renewals reaches the edges (s)", 1, Version::renew)?;
+        self.measure("an edge's files at the end of that year (MiB)", 1, |it| Ok(it.edge_mib()))?;
+        sleep(SETTLING_TIME);
         let edge = self.measure("an edge's files after that year (MiB)", 1, |it| Ok(it.edge_mib()))?;
         let voter = self.measure("the voter's files after that year (MiB)", 1, |it| Ok(it.voter_mib()))?;
         self.add(edge.divided_by("an edge's files, against the voter's", voter));

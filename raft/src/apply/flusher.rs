@@ -123,20 +123,27 @@ impl Worker {
                 end_synced_at = Instant::now();
             }
 
-            let began = Instant::now();
-            let outcome = self.store.flush(self.log.synced());
-            match outcome {
-                Ok(FlushOutcome::Done { rows, .. }) => (self.on_flush)(rows, began.elapsed()),
-                // The next round looks again.
-                Ok(FlushOutcome::Nothing | FlushOutcome::LogBehind { .. } | FlushOutcome::Cancelled) => {}
-                Err(error) => {
-                    (self.on_error)(error.to_string());
-                    return;
-                }
+            if let Err(error) = self.write_due() {
+                (self.on_error)(error.to_string());
+                return;
             }
-
             thread::sleep(POLL_INTERVAL);
         }
+    }
+
+    fn write_due(&self) -> Result<(), StorageError> {
+        let began = Instant::now();
+        match self.store.flush(self.log.synced())? {
+            FlushOutcome::Done { rows, .. } => (self.on_flush)(rows, began.elapsed()),
+            FlushOutcome::Nothing => {
+                if self.store.compact_if_due()? {
+                    tracing::info!(took_ms = began.elapsed().as_millis(), "the state file was compacted");
+                }
+            }
+            // The next round looks again.
+            FlushOutcome::LogBehind { .. } | FlushOutcome::Cancelled => {}
+        }
+        Ok(())
     }
 }
 

@@ -20,7 +20,10 @@ use crate::{
     state_file::{self, StateFile, TableWriter},
 };
 use redb::WriteTransaction;
-use std::sync::{Arc, atomic::Ordering};
+use std::{
+    sync::{Arc, atomic::Ordering},
+    time::Duration,
+};
 
 /// How many flushed memtables and old fingerprints to keep until their last reader is done. Freeing them takes
 /// milliseconds; this way the flush thread does it, not the reader.
@@ -50,6 +53,8 @@ pub(crate) struct FlushState {
     pub(crate) committed: Option<CommittedFlush>,
     /// The file after its conversion to blocks, until a flush has followed. Readers still use the plain layout.
     pub(crate) converted: Option<Arc<StateFile>>,
+    /// When a flush last left many free pages; see [`Store::compact_if_due`].
+    pub(crate) last_burst: Option<Duration>,
     /// Set while fingerprints are being loaded.
     pub(crate) loading: Option<Loading>,
     /// How often loading has started.
@@ -131,6 +136,9 @@ impl Store {
 
         state.committed = Some(committed);
         state.converted = None;
+        if self.is_burst(&layers, frozen.rows.rows) {
+            state.last_burst = Some((self.options.clock)());
+        }
         Ok(FlushOutcome::Done { header: frozen.header.clone(), rows: frozen.rows.rows })
     }
 

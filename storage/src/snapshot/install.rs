@@ -69,7 +69,14 @@ struct BuiltFile {
 }
 
 /// The right to write the file beside the state file. Only one can exist.
-struct StagingGuard(Arc<AtomicBool>);
+pub(crate) struct StagingGuard(Arc<AtomicBool>);
+
+impl StagingGuard {
+    pub(crate) fn take(store: &Store) -> Option<StagingGuard> {
+        let was_taken = store.staging.swap(true, Ordering::AcqRel);
+        if was_taken { None } else { Some(StagingGuard(store.staging.clone())) }
+    }
+}
 
 impl Drop for StagingGuard {
     fn drop(&mut self) {
@@ -101,10 +108,7 @@ impl Store {
         from: &mut dyn io::Read,
         expected: &StateHeader,
     ) -> Result<StagedSnapshot, SnapshotError> {
-        if self.staging.swap(true, Ordering::AcqRel) {
-            return Err(refused("another snapshot is being received"));
-        }
-        let guard = StagingGuard(self.staging.clone());
+        let guard = StagingGuard::take(self).ok_or_else(|| refused("another snapshot is being received"))?;
 
         let built = catch_unwind(AssertUnwindSafe(|| self.build(from, expected)))
             .unwrap_or_else(|panic| Err(StorageError::panicked(&*panic).into()));
@@ -244,6 +248,7 @@ impl Store {
         renamed.map_err(|e| StorageError::io("put the new state file in place", &e))?;
         self.catalog.digest.accept(digest_offset);
         (flush.committed, flush.converted, flush.loading) = (None, None, None);
+        flush.last_burst = None;
         let fingerprints = self.fingerprints_of_empty(&state_file)?;
         self.publish_with(|l| {
             let header = state_file.header.clone();
@@ -254,7 +259,7 @@ impl Store {
     }
 }
 
-fn discard_new_file(disk: &dyn Disk) -> Result<(), StorageError> {
+pub(crate) fn discard_new_file(disk: &dyn Disk) -> Result<(), StorageError> {
     let gone = match disk.exists(NEW_FILE) {
         Ok(true) => disk.remove(NEW_FILE),
         Ok(false) => Ok(()),

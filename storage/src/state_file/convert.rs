@@ -6,6 +6,7 @@ use crate::{
     codec::{BLOCKS_SINCE, LEVEL},
     merge_iterator::Direction,
 };
+use redb::WriteTransaction;
 use std::{ops::Bound, sync::atomic::Ordering};
 
 /// Rows between two checks whether to give up.
@@ -34,10 +35,24 @@ impl Store {
 /// Writes all rows again, in one transaction. Readers of `plain` are not disturbed.
 fn to_blocks(plain: &StateFile, gives_up: impl Fn() -> bool) -> Result<Option<StateFile>, StorageError> {
     let w = super::begin_write(&plain.db)?;
-    let mut converted = 0;
-    for (slot, meta) in plain.catalog.metas().iter().enumerate() {
-        let Some(table) = plain.table(slot) else { continue };
-        if table.rows >= ROWS_PER_STEP {
+    if !copy_rows(plain, &w, gives_up)? {
+        return Ok(None);
+    }
+    put_format(&w, Layout::Blocks)?;
+    w.commit()?;
+    StateFile::open(plain.db.clone(), plain.catalog.clone()).map(Some)
+}
+
+/// Replaces the tables of `w` with those of `from`, as blocks. Returns `false` if it gave up.
+pub(super) fn copy_rows(
+    from: &StateFile,
+    w: &WriteTransaction,
+    gives_up: impl Fn() -> bool,
+) -> Result<bool, StorageError> {
+    let mut copied = 0;
+    for (slot, meta) in from.catalog.metas().iter().enumerate() {
+        let Some(table) = from.table(slot) else { continue };
+        if from.layout == Layout::Plain && table.rows >= ROWS_PER_STEP {
             tracing::info!(
                 table = meta.name,
                 rows = table.rows,
@@ -46,20 +61,17 @@ fn to_blocks(plain: &StateFile, gives_up: impl Fn() -> bool) -> Result<Option<St
         }
 
         w.delete_table(definition(meta))?;
-        let mut writer = TableWriter::open(&w, meta, Layout::Blocks)?;
+        let mut writer = TableWriter::open(w, meta, Layout::Blocks)?;
         let mut rows = table.scan(Bound::Unbounded, Direction::Ascending)?;
         while rows.advance()? {
             writer.append(rows.key(), rows.value())?;
-            converted += 1;
-            if converted % ROWS_PER_STEP == 0 && gives_up() {
-                return Ok(None);
+            copied += 1;
+            if copied % ROWS_PER_STEP == 0 && gives_up() {
+                return Ok(false);
             }
         }
         writer.finish()?;
-        put_row_count(&w, meta, table.rows)?;
+        put_row_count(w, meta, table.rows)?;
     }
-
-    put_format(&w, Layout::Blocks)?;
-    w.commit()?;
-    StateFile::open(plain.db.clone(), plain.catalog.clone()).map(Some)
+    Ok(true)
 }

@@ -2,6 +2,7 @@
 //! that readers never need to open one.
 
 mod block_format;
+mod compact;
 mod convert;
 mod database;
 mod page_walk;
