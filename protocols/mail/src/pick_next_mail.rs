@@ -1,4 +1,5 @@
-//! Picks the next mail. New and refused mails take turns, so that neither kind can hold up the other.
+//! Picks the next mail. Urgent ones come first. New and refused mails take turns, so that neither kind can hold up the
+//! other.
 
 use registry::{
     Timestamp,
@@ -6,6 +7,7 @@ use registry::{
     mail::{
         outbox,
         outbox::{DueMail, MailKey},
+        urgent,
     },
 };
 use std::time::{Duration, Instant};
@@ -29,6 +31,10 @@ pub(crate) struct Cursor {
 
 impl Cursor {
     pub fn next(&mut self, view: &View, now: Timestamp) -> Result<Option<DueMail>, StorageError> {
+        if let Some(mail) = urgent::next(view, now)? {
+            return Ok(Some(mail));
+        }
+
         let new = match outbox::next_in_journal(view, self.read.max(outbox::load_cursor(view)?.next))? {
             Ok(mail) => Some(mail),
             Err(end) => {
@@ -41,9 +47,9 @@ impl Cursor {
         Ok(retry.or(new))
     }
 
-    /// Offers a mail again whose try was not recorded. A new one is still next in the journal.
+    /// Offers a mail again whose try was not recorded. A new or urgent one is still next anyway.
     pub fn put_back(&mut self, mail: DueMail) {
-        if mail.tries.is_some() {
+        if mail.tries.is_some() && !mail.item.is_urgent() {
             self.retries.push(mail);
         }
     }

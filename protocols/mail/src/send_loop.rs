@@ -168,7 +168,7 @@ impl<B: Backend, L: Fn() -> bool + Send + Sync> DispatchLoop<B, L> {
         if let Some(done) = state.unrecorded.clone() {
             self.record(Command::MailDone(done.clone())).await?;
 
-            // The rule gives a mail up by removing its row, and never at the first try.
+            // The rule gives a mail up by removing its row, and never one that came from the journal.
             if let DeliveryResult::Refused { error } = &done.result
                 && done.tries.is_some()
                 && matches!(self.view().await?.has(&OUTBOX, &done.mail), Ok(false))
@@ -205,11 +205,15 @@ impl<B: Backend, L: Fn() -> bool + Send + Sync> DispatchLoop<B, L> {
     ) -> Result<DeliveryResult, MailError> {
         let sent = self.send(state, mail).await;
         state.unanswered = None;
-        let is_first_try = next.tries.is_none() && state.interrupted != Some(next.key);
+        let is_first_try = next.tries.unwrap_or(0) == 0 && state.interrupted != Some(next.key);
 
         let error = match sent {
             Ok(()) => return Ok(DeliveryResult::Sent),
             Err(DeliveryError::Refused(reason)) => {
+                return Ok(DeliveryResult::Refused { error: reason.into() });
+            }
+            // Staff must learn of a failure, so its mail waits until their address is corrected.
+            Err(DeliveryError::NoMailbox(reason)) if next.item.is_urgent() => {
                 return Ok(DeliveryResult::Refused { error: reason.into() });
             }
             Err(DeliveryError::NoMailbox(_)) => {

@@ -1,12 +1,15 @@
 //! The failures of `doctor` that staff were told of. They are replicated, so that no leader tells of one again. The checks
 //! themselves run outside the rules.
 
-use crate::engine::{
-    event::{Event, StaffAlert},
-    outcome::Reply,
-    refusal::{Refusal, RuleError},
-    rule::{Rule, RuleContext},
-    tables::NOTIFIED_FAILURE,
+use crate::{
+    engine::{
+        event::StaffAlert,
+        outcome::Reply,
+        refusal::{Refusal, RuleError},
+        rule::{Rule, RuleContext},
+        tables::NOTIFIED_FAILURE,
+    },
+    mail::urgent,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -58,10 +61,10 @@ impl Rule for FailureNotify {
         }
 
         if !begun.is_empty() {
-            ctx.emit(Event::StaffAlert(Box::new(StaffAlert::FailuresBegun { failures: begun })));
+            urgent::send(ctx, StaffAlert::FailuresBegun { failures: begun })?;
         }
         if !ended.is_empty() {
-            ctx.emit(Event::StaffAlert(Box::new(StaffAlert::FailuresEnded { failures: ended })));
+            urgent::send(ctx, StaffAlert::FailuresEnded { failures: ended })?;
         }
         Ok(Reply::Ok)
     }

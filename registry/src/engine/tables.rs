@@ -322,7 +322,7 @@ pub const STAFF_FIGURES: Table<(TldId, Month), reports::StaffFigures> = Table::n
 pub const AGP_EXEMPTION: Table<(TldId, Month, u64), reports::AgpExemption> = Table::new(129, "agp_exemption");
 /// How far the journal's mails have been sent; the only key is 0.
 pub const OUTBOX_CURSOR: Table<u8, outbox::OutboxCursor> = Table::new(90, "outbox_place");
-/// (log index, step, event) of a mail that the server refused → when it is tried again.
+/// (log index, step, event) of a mail that is urgent, or that the server refused → when it is tried next.
 pub const OUTBOX: Table<MailKey, DeferredMail> = Table::new(91, "outbox");
 /// (case, beginning of the SHA-256 of the provider's reference) → when the provider responded, in ms.
 pub const PROVIDER_RESULT: Table<(u64, u64), u64> = Table::new(92, "service_answer");

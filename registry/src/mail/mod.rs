@@ -10,6 +10,7 @@ mod recipient_quota;
 pub mod registrant_link;
 pub mod registrant_message;
 pub mod registrar_address;
+pub mod urgent;
 
 pub use recipient_quota::RecipientQuota;
 pub(crate) use recipient_quota::{has_room_for_message, next_task, run_task, send_or_queue, spend_quota};

@@ -2,7 +2,7 @@
 //! sent them is replicated, so a new leader continues there.
 //!
 //! A mail that the server refuses is deferred and retried with growing pauses. If the server takes nothing at all, the
-//! cursor stays where it is.
+//! cursor stays where it is. [`urgent`] mails don't wait for the cursor.
 
 use crate::{
     DAY_MS, Feature, MINUTE_MS,
@@ -21,7 +21,7 @@ use crate::{
         rule::{Rule, RuleContext},
         tables::{CONTACT, JOURNAL, OUTBOX, OUTBOX_CURSOR},
     },
-    mail::{Mail, MailNotice, MailRecipient, registrar_address},
+    mail::{Mail, MailNotice, MailRecipient, registrar_address, urgent},
     registrar::{self, RegistrarProfile},
     repository,
     types::time::{Timestamp, day_of},
@@ -66,6 +66,9 @@ pub struct OutboxCursor {
     pub counts: DeliveryCounts,
     /// Since when the verification provider does not respond, and whether staff know it.
     pub provider_silence: Option<(Timestamp, bool)>,
+    /// Finds the [`urgent`] mails among the rows of [`OUTBOX`], oldest first. One without a row is done.
+    #[serde(with = "storage::Since::<10>")]
+    pub urgent: Vec<MailKey>,
 }
 
 impl Record for OutboxCursor {}
@@ -90,7 +93,7 @@ pub struct DeliveryCounts {
     pub dropped: u64,
 }
 
-/// A mail that has to be tried again.
+/// A mail that has to be tried again, or with no tries, an [`urgent`] one that is new.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DeferredMail {
     /// When it was first tried.
@@ -147,7 +150,7 @@ pub fn load_cursor(db: &impl Read) -> Result<OutboxCursor, StorageError> {
     Ok(db.get(&OUTBOX_CURSOR, &0)?.unwrap_or_default())
 }
 
-fn store_cursor(ctx: &mut RuleContext<'_>, new: &OutboxCursor) -> Result<(), StorageError> {
+pub(super) fn store_cursor(ctx: &mut RuleContext<'_>, new: &OutboxCursor) -> Result<(), StorageError> {
     match ctx.get(&OUTBOX_CURSOR, &0)? {
         Some(old) => ctx.replace(&OUTBOX_CURSOR, &0, &old, new),
         None => ctx.insert(&OUTBOX_CURSOR, &0, new),
@@ -302,6 +305,15 @@ impl OutboxItem {
         }
     }
 
+    pub fn is_urgent(&self) -> bool {
+        matches!(self, OutboxItem::Alert(alert) if urgent::is_urgent(alert))
+    }
+
+    /// The mail of an event, if it waits for the cursor.
+    fn for_cursor(event: &Event) -> Option<OutboxItem> {
+        OutboxItem::from_event(event).filter(|item| !item.is_urgent())
+    }
+
     fn from_event(event: &Event) -> Option<OutboxItem> {
         match event {
             Event::Mail(mail) => Some(OutboxItem::Mail(mail.clone())),
@@ -330,7 +342,7 @@ pub fn next_in_journal(view: &View, from: MailKey) -> Result<Result<DueMail, Mai
         let (key, row) = item?;
         let first = if key == (from.0, from.1) { event } else { 0 };
         let mut events = row.events.iter().zip(0u16..).skip(first.into());
-        if let Some((item, n)) = events.find_map(|(event, n)| Some((OutboxItem::from_event(event)?, n))) {
+        if let Some((item, n)) = events.find_map(|(event, n)| Some((OutboxItem::for_cursor(event)?, n))) {
             return Ok(Ok(DueMail { key: (key.0, key.1, n), item, at: written_at(&row), tries: None }));
         }
         to = (key.0, key.1.saturating_add(1), 0);
@@ -351,14 +363,23 @@ pub fn due(
         if seen == PAGE_ROWS {
             return Ok((due, Some(key)));
         }
-        if waiting.next > now && waiting.tried >= retried {
-            continue;
-        }
-        if let Some((item, at)) = in_journal(view, key)? {
-            due.push(DueMail { key, item, at, tries: Some(waiting.tries) });
-        }
+        due.extend(load_if_due(view, key, &waiting, now, retried)?);
     }
     Ok((due, None))
+}
+
+/// `retried` is that of the [`OutboxCursor`].
+pub(super) fn load_if_due(
+    view: &View,
+    key: MailKey,
+    waiting: &DeferredMail,
+    now: Timestamp,
+    retried: Timestamp,
+) -> Result<Option<DueMail>, StorageError> {
+    if waiting.next > now && waiting.tried >= retried {
+        return Ok(None);
+    }
+    Ok(in_journal(view, key)?.map(|(item, at)| DueMail { key, item, at, tries: Some(waiting.tries) }))
 }
 
 /// A mail by its position in the journal, and when it was written.
@@ -427,7 +448,7 @@ impl MailBacklog {
             let ((index, step), row) = item?;
             for (event, number) in row.events.iter().zip(0u16..) {
                 let key = (index, step, number);
-                if key < self.next || OutboxItem::from_event(event).is_none() {
+                if key < self.next || OutboxItem::for_cursor(event).is_none() {
                     continue;
                 }
                 self.mails.push((key, written_at(&row)));
@@ -444,13 +465,20 @@ impl MailBacklog {
     /// The queue, with the new mails that were found so far.
     pub fn queue(&self, view: &View, now: Timestamp) -> Result<MailQueue, StorageError> {
         let cursor = load_cursor(view)?;
+        let mut waiting: Vec<(MailKey, DeferredMail)> =
+            view.range(&OUTBOX, ..).take(LISTED_MAX).collect::<Result<_, _>>()?;
+        let mut written = Vec::from_iter(self.mails.iter().map(|(_, at)| *at));
+        // An urgent mail has its row before its first try.
+        written.extend(waiting.iter().filter(|(_, mail)| mail.tries == 0).map(|(_, mail)| mail.since));
+        waiting.retain(|(_, mail)| mail.tries > 0);
+
         Ok(MailQueue {
-            new: self.mails.len(),
-            oldest: self.mails.first().map(|(_, at)| *at),
+            new: written.len().min(LISTED_MAX),
+            oldest: written.into_iter().min(),
             today: cursor.counts_of(now),
             server_error: cursor.server_error,
             provider_silence: cursor.provider_silence.map(|(since, _)| since),
-            waiting: view.range(&OUTBOX, ..).take(LISTED_MAX).collect::<Result<_, _>>()?,
+            waiting,
         })
     }
 }

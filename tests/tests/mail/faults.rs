@@ -10,10 +10,13 @@ use ::mail::{MailDispatcher, MailHeaders, MailSettings, SmtpServer, SmtpTls};
 use registry::{
     Actor, Backend, Command, Freshness, Outcome, Standalone, SvTrid, SvTridGenerator, Timestamp, Unavailable,
     WriteClient,
+    cluster::failures::{CheckFailure, FailureNotify},
     domain::DomainCreate,
+    engine::tables::JOURNAL,
     mail::{
         outbox,
-        outbox::{DeliveryResult, MailDone},
+        outbox::{DeliveryResult, MailDone, MailQueueAction},
+        urgent,
     },
     registrar::RegistrarPassword,
     tld::{DataModel, PendingState, Policy, VerificationLevel, VerifyOn},
@@ -193,7 +196,13 @@ fn settings_for(exim: &MailServer) -> MailSettings {
 
 /// Runs the mail queue until the runtime is dropped.
 fn run_queue(backend: impl Backend, exim: &MailServer) -> (tokio::runtime::Runtime, job::JobRegistry) {
-    let settings = settings_for(exim);
+    run_queue_with(backend, settings_for(exim))
+}
+
+fn run_queue_with(
+    backend: impl Backend,
+    settings: MailSettings,
+) -> (tokio::runtime::Runtime, job::JobRegistry) {
     let keys = Arc::new(fixture::keys());
     let svtrids = Arc::new(SvTridGenerator::new(2, 7));
     let runtime = tokio::runtime::Runtime::new().unwrap();
@@ -343,4 +352,70 @@ fn neither_one_recipient_nor_ten_thousand_refused_mails_block_the_queue() {
     let errors: Vec<String> = errors.map(|mail| mail.error.into()).filter(|error| error != "450").collect();
     assert_eq!(errors, ["RCPT TO was refused: 421 4.7.0", "RCPT TO was refused: 451 4.2.1"]);
     assert_eq!(frame.status()[0].total_failures, 0);
+}
+
+fn notify_failure(fixture: &Fixture) {
+    let failure = CheckFailure { id: "nodes:node-3".into(), message: "It is silent.".into() };
+    let notify = FailureNotify { begun: vec![failure], ended: Vec::new() };
+    fixture.operate(Command::FailureNotify(Box::new(notify)));
+}
+
+#[test]
+fn a_mail_about_a_failure_overtakes_a_backlog_and_the_next_leader_does_not_repeat_it() {
+    let ports = PortRange::take();
+    let Some(exim) = MailServer::start(&ports) else { return };
+    let fixture = verifying_registry();
+    let queue = || outbox::queue(&fixture.view(), fixture.now()).unwrap();
+    for name in ["deferred", "first", "second"] {
+        register(&fixture, name);
+    }
+    let mail = outbox::next_in_journal(&fixture.view(), (0, 0, 0)).unwrap().unwrap().key;
+    let result = DeliveryResult::Refused { error: "450".into() };
+    let refusal = MailDone { mail, result, tries: None, provider_responded: None };
+    fixture.done(&Actor::System, Command::MailDone(refusal));
+    fixture.advance(6 * 60_000);
+    notify_failure(&fixture);
+    let alert = urgent::next(&fixture.view(), fixture.now()).unwrap().unwrap().key;
+    assert_eq!(queue().new, 3);
+    assert_eq!(queue().waiting.len(), 1);
+
+    let first_leader = run_queue(fixture.backend.clone(), &exim);
+    wait_until!(queue().today.sent == 4, "{:?}", queue());
+    drop(first_leader);
+
+    // Exim delivers in parallel, so only the journal has the order.
+    let view = fixture.view();
+    let (_, first_result) =
+        storage::Read::range(&view, &JOURNAL, (alert.0 + 1, 0)..).next().unwrap().unwrap();
+    assert_eq!(&*first_result.object, outbox::journal_name(alert));
+    drop(view);
+
+    register(&fixture, "last");
+    let _second_leader = run_queue(fixture.backend.clone(), &exim);
+    mail_to(&exim, "last@example.com", || ());
+    let mails = exim.wait_for(5);
+    assert_eq!(mails.len(), 5);
+    assert_eq!(mails.iter().filter(|mail| mail.contains("nodes:node-3")).count(), 1);
+}
+
+#[test]
+fn a_mail_about_a_failure_counts_as_refused_until_the_address_of_staff_is_corrected() {
+    let ports = PortRange::take();
+    let Some(exim) = MailServer::start(&ports) else { return };
+    let fixture = Fixture::new();
+    let is_refused = || urgent::is_any_refused(&fixture.view()).unwrap();
+    notify_failure(&fixture);
+    assert!(!is_refused());
+
+    let mut settings = settings_for(&exim);
+    settings.staff = Some("gone@example.com".into());
+    let queue = run_queue_with(fixture.backend.clone(), settings);
+    wait_until!(is_refused(), "{:?}", exim.mails());
+    drop(queue);
+
+    fixture.advance(1000);
+    fixture.operate(Command::MailQueueAction(MailQueueAction::Retry));
+    let _queue = run_queue(fixture.backend.clone(), &exim);
+    wait_until!(!is_refused(), "{:?}", exim.mails());
+    assert!(exim.wait_for(1)[0].contains("nodes:node-3"));
 }
