@@ -8,7 +8,10 @@ use crate::{
 use http_client::{Addresses, Client, ClientOptions, HttpError, Method};
 use job::{JobRegistry, JobSpec};
 use mail::smtp::reread_password;
-use registry::{Backend, Freshness, mail::outbox};
+use registry::{
+    Backend, Freshness,
+    mail::{outbox, urgent},
+};
 use std::{
     path::{Path, PathBuf},
     time::Duration,
@@ -30,6 +33,8 @@ enum HeartbeatError {
     UrlFile(PathBuf),
     #[error("no heartbeat is sent while the mail server takes no mail; see `namingo-admin mail status`")]
     MailStuck,
+    #[error("no heartbeat is sent while a mail about a failure is refused; see `namingo-admin mail status`")]
+    MailRefused,
     #[error("no heartbeat is sent while the job doctor fails; see `namingo-admin jobs status`")]
     ChecksStuck,
     #[error("the heartbeat's URL can't be called: {0}")]
@@ -62,6 +67,9 @@ async fn send(jobs: &Jobs, url_file: &Path, has_mail_server: bool) -> Result<(),
     let view = jobs.cluster.view(Freshness::Linearizable).await.map_err(JobError::from)?;
     if has_mail_server && outbox::load_cursor(&view).map_err(JobError::from)?.server_error.is_some() {
         return Err(HeartbeatError::MailStuck);
+    }
+    if has_mail_server && urgent::is_any_refused(&view).map_err(JobError::from)? {
+        return Err(HeartbeatError::MailRefused);
     }
     drop(view);
     if are_checks_stuck(&jobs.job_registry) {
