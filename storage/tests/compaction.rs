@@ -122,6 +122,20 @@ fn a_crash_at_any_step_of_a_compaction_loses_nothing() {
 }
 
 #[test]
+fn a_compaction_does_not_build_on_a_leftover_file() {
+    let machine = Machine::default();
+    let store = machine.open_after_burst(200, true);
+    let leftover = machine.disk.open("state.new").unwrap();
+    leftover.set_size(4096).unwrap();
+    leftover.write(0, &[0xAB; 4096]).unwrap();
+    drop(leftover);
+
+    machine.wait(60);
+    assert!(store.compact_if_due().unwrap());
+    assert_whole(&store, 200);
+}
+
+#[test]
 fn a_full_disk_only_leaves_the_file_as_it_is() {
     let machine = Machine::default();
     let store = machine.open_after_burst(2000, true);

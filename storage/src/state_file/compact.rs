@@ -64,6 +64,8 @@ impl Store {
 
     /// `None` if the node stops, or the disk lacks the room.
     fn write_copy(&self, old: &StateFile) -> Result<Option<StateFile>, StorageError> {
+        // A dropped snapshot may have failed to remove its file.
+        discard_new_file(&*self.disk)?;
         let has_room = self.disk.has_room_for_copy(STATE_FILE);
         if !has_room.map_err(|error| StorageError::io("find the free space", &error))? {
             return Ok(None);
