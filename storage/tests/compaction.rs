@@ -76,26 +76,27 @@ fn assert_whole(store: &Store, count: u64) {
 fn only_a_public_state_shrinks_after_a_burst_and_keeps_its_rows_and_readers() {
     let private = Machine::default();
     let store = private.open_after_burst(COUNT, false);
-    private.wait(60);
+    private.wait(120);
     assert!(!store.compact_if_due().unwrap());
     let bloated = private.file_bytes(store);
 
     let machine = Machine::default();
     let store = machine.open_after_burst(COUNT, true);
-    assert!(!store.compact_if_due().unwrap(), "the burst may go on");
+    machine.wait(60);
+    assert!(!store.compact_if_due().unwrap(), "the next flush may be a burst too");
     let reader = store.view();
     let mut tx = store.begin();
     tx.insert(&ROWS, &COUNT, &value(2)).unwrap();
     tx.commit(3, b"meta".as_slice().into());
 
-    machine.wait(60);
+    machine.wait(120);
     assert!(store.compact_if_due().unwrap());
     assert_whole(&store, COUNT + 1);
     assert_eq!(reader.range(&ROWS, ..).map(Result::unwrap).count() as u64, COUNT);
     drop(reader);
 
     flush_all(&store);
-    machine.wait(60);
+    machine.wait(120);
     assert!(!store.compact_if_due().unwrap(), "a small flush is no burst");
     let compact = machine.file_bytes(store);
     assert!(compact < bloated * 3 / 4, "{compact} of {bloated} bytes");
@@ -107,7 +108,7 @@ fn a_crash_at_any_step_of_a_compaction_loses_nothing() {
     for steps in 0.. {
         let machine = Machine::default();
         let store = machine.open_after_burst(200, true);
-        machine.wait(60);
+        machine.wait(120);
         machine.disk.fail_steps_after(steps);
         let is_done = matches!(store.compact_if_due(), Ok(true));
         machine.disk.crash_torn(steps);
@@ -130,7 +131,7 @@ fn a_compaction_does_not_build_on_a_leftover_file() {
     leftover.write(0, &[0xAB; 4096]).unwrap();
     drop(leftover);
 
-    machine.wait(60);
+    machine.wait(120);
     assert!(store.compact_if_due().unwrap());
     assert_whole(&store, 200);
 }
@@ -139,7 +140,7 @@ fn a_compaction_does_not_build_on_a_leftover_file() {
 fn a_full_disk_only_leaves_the_file_as_it_is() {
     let machine = Machine::default();
     let store = machine.open_after_burst(2000, true);
-    machine.wait(60);
+    machine.wait(120);
     machine.disk.full_after(50_000);
     assert!(!store.compact_if_due().unwrap());
     assert_eq!(machine.disk.list().unwrap(), [STATE_FILE]);

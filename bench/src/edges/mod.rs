@@ -16,7 +16,7 @@ use version::Version;
 const PORT_STEP: u16 = 3;
 const EDGES: u16 = 2;
 /// Until an edge has flushed the last renewals, and then compacted its state file.
-const SETTLING_TIME: Duration = Duration::from_secs(80);
+const SETTLING_TIME: Duration = Duration::from_secs(140);
 
 type Figure = Result<f64, Box<dyn Error>>;
 

@@ -136,7 +136,7 @@ impl Store {
 
         state.committed = Some(committed);
         state.converted = None;
-        if self.is_burst(&layers, frozen.rows.rows) {
+        if Store::is_burst(&layers, frozen.rows.rows)? {
             state.last_burst = Some((self.options.clock)());
         }
         Ok(FlushOutcome::Done { header: frozen.header.clone(), rows: frozen.rows.rows })

@@ -12,18 +12,28 @@ use crate::{
     read_view::Layers,
     snapshot::install::{StagingGuard, discard_new_file},
 };
+use redb::ReadableTableMetadata;
 use std::{sync::Arc, time::Duration};
 
-/// A flush is a burst if it has one of this many rows. A page has a few dozen.
-const ROWS_PER_BURST_ROW: u64 = 200;
-/// The pause that ends a burst.
-const QUIET_TIME: Duration = Duration::from_secs(10);
+/// A flush is a burst if it may have rewritten one page in this many,
+const BURST_SHARE: u64 = 8;
+/// and at least this many.
+const BURST_PAGES_MIN: u64 = 128;
+/// A burst has ended once the next flush has been due for this long, and was none.
+const FLUSH_MARGIN: Duration = Duration::from_secs(10);
 
 impl Store {
     /// Whether a flush of this many rows leaves the file of a public state with many free pages.
-    pub(crate) fn is_burst(&self, layers: &Layers, rows: usize) -> bool {
-        let stored: u64 = layers.state_file.tables.iter().flatten().map(|table| table.rows).sum();
-        layers.is_public() && rows >= self.options.reclaim_rows && rows as u64 >= stored / ROWS_PER_BURST_ROW
+    pub(crate) fn is_burst(layers: &Layers, rows: usize) -> Result<bool, StorageError> {
+        if !layers.is_public() {
+            return Ok(false);
+        }
+        let mut pages = 0;
+        for table in layers.state_file.tables.iter().flatten() {
+            pages += table.entries.len()?;
+        }
+        // Each row may be on a page of its own.
+        Ok(rows as u64 >= BURST_PAGES_MIN.max(pages / BURST_SHARE))
     }
 
     /// Replaces the state file with a copy that has no free pages, if that is due. Readers and apply go on, and flushes
@@ -33,7 +43,8 @@ impl Store {
     /// The state file is damaged, or the copy can't take its name. The node must then stop.
     pub fn compact_if_due(&self) -> Result<bool, StorageError> {
         let mut flush = self.flush_state.lock();
-        let is_quiet = |since: Duration| (self.options.clock)().saturating_sub(since) >= QUIET_TIME;
+        let quiet_time = self.options.freeze_age.saturating_add(FLUSH_MARGIN);
+        let is_quiet = |since: Duration| (self.options.clock)().saturating_sub(since) >= quiet_time;
         let is_flushing = self.layers.load().flushing.is_some() || flush.converted.is_some();
         if is_flushing || !flush.last_burst.is_some_and(is_quiet) {
             return Ok(false);
