@@ -9,10 +9,11 @@ use serde::{Deserialize, Serialize};
 use std::fmt;
 use storage::{RawKey, Read, StorageError, TrackedRows, Tx, codec};
 
-/// The most bytes of keys and values in the changes of one entry.
-const BYTES_MAX: usize = 4 << 20;
+/// The most bytes of keys and values in the changes of one entry. A contact is counted a little after its 500th link, so
+/// this has room for over twice as many domains that are just short of large.
+const BYTES_MAX: usize = 8 << 20;
 /// The most bytes of rows that are derived for one entry, changed or not. Every voter holds them in memory.
-const DERIVED_BYTES_MAX: usize = 8 * BYTES_MAX;
+const DERIVED_BYTES_MAX: usize = 4 * BYTES_MAX;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum EntryChanges {
