@@ -2,7 +2,7 @@
 //! here.
 
 use super::{ClusterFile, ConfigError, write::HEADER};
-use crate::{CertificateSource, NodeAddress, TlsService, paths};
+use crate::{CertificateSource, NodeAddress, TlsService, bounded_read, paths};
 use std::{
     collections::BTreeSet,
     fs,
@@ -121,7 +121,7 @@ impl ClusterFile {
         // The package creates this file on every machine, with its keys commented out.
         let credentials = self.resolve(Path::new("s3-credentials"));
         let is_key = |line: &str| line.trim_start().to_ascii_lowercase().starts_with("aws_secret_access_key");
-        if fs::read_to_string(&credentials).is_ok_and(|text| text.lines().any(is_key)) {
+        if bounded_read::read_text(&credentials).is_ok_and(|text| text.lines().any(is_key)) {
             found.push(credentials);
         }
         found
