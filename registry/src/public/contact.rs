@@ -72,7 +72,10 @@ pub(super) struct ContactSource {
 
 impl ContactSource {
     pub(super) fn load(db: &impl Read, id: ContactId) -> Result<Option<ContactSource>, StorageError> {
-        let Some(stored) = db.get(&CONTACT, &id)? else { return Ok(None) };
+        db.get(&CONTACT, &id)?.map(|stored| ContactSource::of(db, id, stored)).transpose()
+    }
+
+    pub(super) fn of(db: &impl Read, id: ContactId, stored: Contact) -> Result<ContactSource, StorageError> {
         // Only a name makes it matter, so most contacts need no second read.
         let is_queryable = may_be_named(&stored.public) && contact::is_found_by_roid(db, id, &stored)?;
         let Contact {
@@ -96,7 +99,7 @@ impl ContactSource {
             authinfo: _,
             row: _,
         } = stored;
-        Ok(Some(ContactSource { identity: ContactIdentity { id, roid, is_queryable }, public }))
+        Ok(ContactSource { identity: ContactIdentity { id, roid, is_queryable }, public })
     }
 
     /// `claims`: what is published of a legal person.

@@ -2,7 +2,9 @@
 
 use super::{
     contact::{self, LinkedContact},
-    domain, drop_list, entity, host, journal_end, label, registrar, settings, withheld,
+    domain, drop_list, entity, host, journal_end, label, registrar, settings,
+    unnamed_contacts::UnnamedContacts,
+    withheld,
 };
 use crate::{
     ContactId, DomainName,
@@ -112,33 +114,20 @@ pub(super) struct Deriver<'a> {
     pub(super) tlds: Arc<TldCache>,
     pub(super) list_parts: RefCell<PartReader>,
     contacts: RefCell<BTreeMap<ContactId, Rc<LinkedContact>>>,
-    /// The contacts that may be named, in order, if all rows are derived. One scan costs far less than a look-up for each
-    /// link and each ROID.
-    nameable: Option<Vec<ContactId>>,
+    /// Empty unless all rows are derived.
+    pub(super) unnamed: UnnamedContacts,
 }
 
 impl<'a> Deriver<'a> {
     pub(super) fn new(db: &'a Tx) -> Result<Deriver<'a>, StorageError> {
         let tlds = db.cached(TLD.meta(), TldCache::load)?;
-        Ok(Deriver { db, tlds, list_parts: RefCell::default(), contacts: RefCell::default(), nameable: None })
-    }
-
-    fn for_all_rows(db: &'a Tx) -> Result<Deriver<'a>, StorageError> {
-        let mut nameable = Vec::new();
-        if !db.is_public() {
-            for row in db.range(&CONTACT, ..) {
-                let (id, stored) = row?;
-                if contact::may_be_named(&stored.public) {
-                    nameable.push(id);
-                }
-            }
-        }
-        Ok(Deriver { nameable: Some(nameable), ..Deriver::new(db)? })
-    }
-
-    /// Whether it is known without a look-up that no domain shows this contact's name.
-    pub(super) fn is_known_unnamed(&self, id: ContactId) -> bool {
-        self.nameable.as_ref().is_some_and(|nameable| nameable.binary_search(&id).is_err())
+        Ok(Deriver {
+            db,
+            tlds,
+            list_parts: RefCell::default(),
+            contacts: RefCell::default(),
+            unnamed: UnnamedContacts::default(),
+        })
     }
 
     pub(super) fn tld_of(&self, domain: &DomainName) -> Option<&Tld> {
@@ -197,7 +186,10 @@ pub fn derive_all<E: From<StorageError>>(
     emit: &mut dyn FnMut(TableMeta, &[u8], &[u8]) -> Result<(), E>,
 ) -> Result<(), E> {
     let db = view.draft();
-    let deriver = Deriver::for_all_rows(&db)?;
+    let mut deriver = Deriver::new(&db)?;
+    if !db.is_public() {
+        deriver.unnamed = UnnamedContacts::scan(&db)?;
+    }
     let mut derivations = Vec::from_iter(DERIVATIONS);
     derivations.sort_by_key(|derivation| derivation.table.id);
 

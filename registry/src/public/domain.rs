@@ -249,6 +249,9 @@ pub(super) fn row(deriver: &Deriver<'_>, key: &RawKey, stored: &[u8]) -> Derived
 
     let published = policy.map_or(Claims::NONE, |policy| Claims::from(&policy.publish));
     let derived = DomainRow::of(stored, is_suspended, |id, is_registrant| {
+        if let Some(fields) = deriver.unnamed.get(id) {
+            return Ok(Some(ContactLink::Inline(fields.clone())));
+        }
         let claims = if is_registrant { published } else { Claims::NONE };
         Ok(match &*deriver.contact(id)? {
             LinkedContact::Missing => None,

@@ -131,12 +131,12 @@ fn names_contact(deriver: &Deriver<'_>, id: ContactId, name: &DomainName) -> Res
 
 pub(super) fn link_row(deriver: &Deriver<'_>, key: &RawKey, _: &[u8]) -> DerivedRow {
     let link: (ContactId, DomainName) = key.parse()?;
-    index_row(!deriver.is_known_unnamed(link.0) && names_contact(deriver, link.0, &link.1)?)
+    index_row(!deriver.unnamed.contains(link.0) && names_contact(deriver, link.0, &link.1)?)
 }
 
 pub(super) fn roid_row(deriver: &Deriver<'_>, _: &RawKey, stored: &[u8]) -> DerivedRow {
     let id: ContactId = codec::decode_record(stored)?;
-    if deriver.is_known_unnamed(id) {
+    if deriver.unnamed.contains(id) {
         return Ok(None);
     }
     encode(is_named_anywhere(deriver, id)?.then_some(id))

@@ -23,6 +23,7 @@ mod label;
 mod registrar;
 mod settings;
 mod stale;
+mod unnamed_contacts;
 mod withheld;
 
 pub use apply::{PublicEntry, apply_batch, copy_of};
