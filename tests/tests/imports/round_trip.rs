@@ -247,7 +247,7 @@ fn an_import_that_the_last_release_began_resumes() {
     }
     let old = earlier_release(LAST_RELEASE);
     let mut registry = TestCluster::start_released(old.join(THIS_RELEASE), 3);
-    registry.admin(1, &["tld", "create", "moved", "--open", "--roid-suffix", "MOVED"]);
+    registry.admin(1, &["tld", "create", "moved", "--roid-suffix", "MOVED"]);
 
     // Most domains are so large that the size ends a batch, before it has its number of objects.
     let servers = Vec::from_iter((0..10).map(|n| format!("ns{n}.{0}.{0}.{0}.invalid", "a".repeat(60))));
