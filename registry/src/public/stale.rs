@@ -269,7 +269,7 @@ fn on_domain(stale: &mut StaleKeys<'_>, row: &TrackedRow) -> Result<(), StorageE
     if let Some(tld) = deriver.tlds.get(&tld_name) {
         stale.add_variants(tld.id, name.label())?;
         if tld.policy.drop_list {
-            let key = RawKey::of(&(tld_name, name.clone()));
+            let key = RawKey::of(&(tld_name.clone(), name.clone()));
             stale.push(StaleKey { table: PUBLIC_DROP.meta().id, key, is_new: row.is_new() });
         }
     }
@@ -277,6 +277,11 @@ fn on_domain(stale: &mut StaleKeys<'_>, row: &TrackedRow) -> Result<(), StorageE
     // The links of a new domain are new rows. It adopts the hosts that a defect has left below its name.
     let Some(old) = row.old(&DOMAIN)? else { return stale.add_hosts_below(&name) };
     let new = db.get(&DOMAIN, &name)?;
+
+    // The entry that releases it may also end the TLD's drop list.
+    if old.stage.is_deleted() {
+        stale.add(PUBLIC_DROP.meta(), &(tld_name, name.clone()));
+    }
 
     // A redirect and its end keep the links, and change which of them are public.
     if let Some(new) = &new
