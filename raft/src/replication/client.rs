@@ -26,7 +26,7 @@ use crate::{
         tracker::LeaderState,
         validation::{InvalidMessage, SentAppend},
     },
-    type_config::{NodeInfo, Payload, RaftEntry, RaftRole, TypeConfig, Vote},
+    type_config::{LogId, NodeInfo, Payload, RaftEntry, RaftRole, TypeConfig, Vote},
 };
 use futures_util::{
     Stream, StreamExt,
@@ -295,7 +295,8 @@ impl<C: TypeConfig, N: Network> PeerClient<C, N> {
             && edge.needs_snapshot(&append.sent, response, self.acknowledged_index())
         {
             let vote = append.sent.vote;
-            match select(self.send_public_snapshot(edge, vote), pin!(edge.deposed::<C>(vote))).await {
+            let sending = self.send_public_snapshot(edge, vote, append.sent.last);
+            match select(sending, pin!(edge.deposed::<C>(vote))).await {
                 Either::Left((Ok(_), _)) => {}
                 Either::Left((Err(error), _)) => return Err(RPCError::Unreachable(Unreachable::new(&error))),
                 Either::Right(_) => return Err(rpc_error(PeerCallError::Lost("no longer leads".into()))),
@@ -312,12 +313,13 @@ impl<C: TypeConfig, N: Network> PeerClient<C, N> {
         vote: Vote,
         snapshot: Snapshot,
     ) -> Result<SnapshotResponse<C>, StreamingError<C>> {
+        let last = snapshot.meta.last_log_id;
         if let Some(edge) = &self.edge {
             match edge.access() {
                 DataAccess::Full => {}
                 DataAccess::PublicRows => {
                     drop(snapshot);
-                    return self.send_public_snapshot(edge, vote).await;
+                    return self.send_public_snapshot(edge, vote, last).await;
                 }
                 DataAccess::Undecided => {
                     let reason = "the entry that adds this edge is not applied yet";
@@ -325,7 +327,7 @@ impl<C: TypeConfig, N: Network> PeerClient<C, N> {
                 }
             }
         }
-        self.prepare_snapshot(vote).await?.send(vote, snapshot).await
+        self.prepare_snapshot(vote).await?.send(vote, snapshot, last).await
     }
 
     /// Boxed, because it would enlarge the future of every append.
@@ -333,6 +335,7 @@ impl<C: TypeConfig, N: Network> PeerClient<C, N> {
         &'s self,
         edge: &'s EdgeFeed,
         vote: Vote,
+        resumes_after: Option<LogId>,
     ) -> BoxFuture<'s, Result<SnapshotResponse<C>, StreamingError<C>>> {
         Box::pin(async move {
             // An edge that is down or waits for its turn is tried several times a second. That must not cost a flush.
@@ -342,7 +345,7 @@ impl<C: TypeConfig, N: Network> PeerClient<C, N> {
 
             let snapshot = edge.take_snapshot::<C>().await.map_err(|error| not_sent::<C>(&error))?;
             let last = snapshot.meta.last_log_id;
-            let response = outgoing.send(vote, snapshot).await?;
+            let response = outgoing.send(vote, snapshot, resumes_after).await?;
             edge.record_installed(last);
             Ok(response)
         })

@@ -24,7 +24,7 @@ use crate::{
         validation::InvalidMessage,
     },
     shared_node_state::Node,
-    type_config::{Meta, NodeInfo, RaftRole, TypeConfig, Vote},
+    type_config::{LogId, Meta, NodeInfo, RaftRole, TypeConfig, Vote},
 };
 use futures_util::{StreamExt, stream::FuturesOrdered};
 use openraft::{
@@ -62,11 +62,13 @@ pub(crate) struct OutgoingSnapshot<'a, C: TypeConfig, N> {
 }
 
 impl<C: TypeConfig, N: Network> OutgoingSnapshot<'_, C, N> {
-    /// Sends a snapshot and waits until it is installed. Dropping the future cancels the transfer.
+    /// Sends a snapshot and waits until it is installed. Dropping the future cancels the transfer. The log is kept from
+    /// `resumes_after`, which openraft will take for the peer's last entry.
     pub(crate) async fn send(
         &self,
         vote: Vote,
         snapshot: Snapshot,
+        resumes_after: Option<LogId>,
     ) -> Result<SnapshotResponse<C>, StreamingError<C>> {
         let SnapshotHandle::Flushed(source) = snapshot.snapshot else {
             let reason = "a received snapshot is installed, not sent on";
@@ -74,7 +76,7 @@ impl<C: TypeConfig, N: Network> OutgoingSnapshot<'_, C, N> {
         };
 
         let announced = SnapshotOffer::new(vote, snapshot.meta, source.header());
-        if self.snapshot_sender.begin(self.id, announced.index) {
+        if self.snapshot_sender.begin(self.id, announced.index, resumes_after.map_or(0, |id| id.index)) {
             tracing::info!(to = self.id, index = announced.index, "sending a snapshot");
         }
 

@@ -188,6 +188,34 @@ fn the_only_voter_waits_for_its_edge_before_it_stops_and_so_sends_no_snapshot() 
     });
 }
 
+/// An edge's snapshot is newer than the one that openraft has asked for, and the log between them must be kept.
+#[test]
+fn one_snapshot_is_enough_for_a_distant_edge_although_the_log_is_purged_at_once() {
+    simulate(Shape { flushes_rarely: true, ..TWO_EDGES }, async |world: &Arc<World>| {
+        let leader = world.leader().unwrap();
+        let write_and_purge = async |seconds: u32| {
+            for _ in 0..5 * seconds {
+                write(world, leader.id()).await;
+                leader.purge_log(0).await.unwrap();
+                sleep_ms(200).await;
+            }
+        };
+        world.kill(EDGES[0]);
+        write_and_purge(10).await;
+
+        let link = SlowLink { round_trip_ms: 600, ..SlowLink::default() };
+        world.lock().network.links.of_node.insert(EDGES[0], link);
+        let before = world.lock().network.snapshot_calls;
+        world.boot(EDGES[0]);
+        write_and_purge(20).await;
+        let after = world.lock().network.snapshot_calls;
+        assert!(after > before);
+
+        write_and_purge(10).await;
+        assert_eq!(world.lock().network.snapshot_calls, after);
+    });
+}
+
 /// An append for an edge waits for its commit. If the next one began to wait only then, its first entry would wait for two.
 #[test]
 fn an_edge_has_a_write_within_its_delay_although_commits_are_slow() {
