@@ -21,6 +21,7 @@ use crate::{
     },
     launch::{self, Application},
     restriction::{self, Restrictions},
+    tld,
     verification::{Claims, VerificationStatus},
 };
 use std::{collections::BTreeSet, ops::Range};
@@ -28,6 +29,9 @@ use storage::{Index, Read, StorageError, Tx, codec};
 
 /// With more links than this, a contact is counted. RDAP reads them for the public.
 const CONTACT_LINKS_MAX: usize = 500;
+/// The same once a change to it shows in its domains, each of which every voter must then derive. That change tells the
+/// edges which domains share it in any case.
+const CHANGED_CONTACT_LINKS_MAX: usize = 50;
 /// The same for a host. Only a rename and a refused delete read its links.
 const HOST_LINKS_MAX: usize = 2000;
 /// From level 10, one write in this many checks the contacts of a domain that is not large.
@@ -288,7 +292,7 @@ fn contact_past_limit(
     Ok(found)
 }
 
-/// Begins to count a contact whose public fields have become large, or that earlier levels have missed.
+/// Begins to count a contact whose public fields have become large, or have changed in many domains.
 pub(super) fn count_large_contact(
     tx: &mut Tx,
     progress: &BuildProgress,
@@ -302,8 +306,12 @@ pub(super) fn count_large_contact(
     let shown = contact.public.in_tld(&Claims::ALL.iter().collect());
     if codec::encode(&shown).len() > CONTACT_BYTES_MAX && !tx.has(&COUNTED_OBJECT, &id.0)? {
         begin_counting(tx, progress, &DOMAIN_CONTACT, id)
-    } else if old.is_some() {
-        count_if_large(tx, progress, &DOMAIN_CONTACT, id, CONTACT_LINKS_MAX)
+    } else if let Some(old) = old {
+        let is_shown = tld::any_policy(&*tx, |policy| {
+            old.public.in_tld(&policy.publish) != contact.public.in_tld(&policy.publish)
+        })?;
+        let max = if is_shown { CHANGED_CONTACT_LINKS_MAX } else { CONTACT_LINKS_MAX };
+        count_if_large(tx, progress, &DOMAIN_CONTACT, id, max)
     } else {
         Ok(())
     }

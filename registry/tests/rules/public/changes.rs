@@ -191,6 +191,23 @@ fn a_contact_with_many_links_changes_none_of_its_domains() {
 }
 
 #[test]
+fn only_the_first_change_to_a_contact_of_over_50_domains_changes_them() {
+    let mut pair = Pair::new(with_publishing_tlds(PendingState::In));
+    let changes_domains = |pair: &mut Pair, name: &str| {
+        let update = update_contact(&pair.voter, "reg-1", &person(name, RegistrantKind::Legal, true));
+        pair.done(&ALPHA, update).contains(&PUBLIC_DOMAIN.meta().id)
+    };
+    for number in 0..50 {
+        pair.done(&ALPHA, create(thick(&format!("n{number}.shop"))));
+    }
+    assert_eq!(["A", "B"].map(|name| changes_domains(&mut pair, name)), [true, true]);
+
+    pair.done(&ALPHA, create(thick("last.shop")));
+    assert_eq!(["A", "B"].map(|name| changes_domains(&mut pair, name)), [true, false]);
+    pair.assert_same_rows();
+}
+
+#[test]
 fn a_large_contact_changes_none_of_its_domains() {
     let mut pair = Pair::new(with_publishing_tlds(PendingState::In));
     pair.done(&ALPHA, create(thick("a.shop")));
