@@ -4,7 +4,7 @@ use crate::{
     input,
     output::{self, result::CliError},
 };
-use spreadsheet::{Error, TableLayout, TableNotice, TableReader, TableRow, TableSource};
+use spreadsheet::{DateOrder, Error, TableLayout, TableNotice, TableReader, TableRow, TableSource};
 use std::{fmt::Display, path::Path};
 
 /// How many errors of a file are printed.
@@ -17,16 +17,29 @@ pub fn read<T, E: Display>(
     outcome: &str,
     mut parse: impl FnMut(&TableRow) -> Result<Option<T>, E>,
 ) -> Result<Vec<T>, CliError> {
+    read_with_dates(file, layout, None, outcome, |row, _| parse(row))
+}
+
+/// As [`read`]. `parse` also gets the order of the dates in `date_column`.
+pub fn read_with_dates<T, E: Display>(
+    file: &Path,
+    layout: &TableLayout,
+    date_column: Option<&str>,
+    outcome: &str,
+    mut parse: impl FnMut(&TableRow, Option<DateOrder>) -> Result<Option<T>, E>,
+) -> Result<Vec<T>, CliError> {
     let bytes = input::read_bytes(file, input::FILE_MAX)?;
     let mut values = Vec::new();
     let mut errors = FileErrors::new(file);
 
-    match TableReader::new(TableSource::bytes(&bytes), layout) {
+    let open = || TableReader::new(TableSource::bytes(&bytes), layout);
+    let date_order = date_column.and_then(|column| open().ok()?.date_order(&[column]));
+    match open() {
         Ok(mut reader) => {
             for row in reader.by_ref() {
-                match row
-                    .and_then(|row| parse(&row).map_err(|reason| Error::in_row(row.line, reason.to_string())))
-                {
+                match row.and_then(|row| {
+                    parse(&row, date_order).map_err(|reason| Error::in_row(row.line, reason.to_string()))
+                }) {
                     Ok(value) => values.extend(value),
                     Err(error) => errors.add(error.line, &error.message),
                 }

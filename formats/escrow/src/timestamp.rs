@@ -4,6 +4,7 @@ use crate::{RecordError, source_report::ObjectDiagnostics};
 use jiff::{Timestamp, civil::Date, tz::Offset};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use spreadsheet::{DateOrder, parse_table_time};
 use std::fmt;
 
 /// Milliseconds since 1970 in UTC.
@@ -40,6 +41,31 @@ impl RecordTime {
             at.assumed("in dates with dots, the day comes first");
         }
         Ok(time)
+    }
+
+    /// A time in a column of dates. `date_order` reads the whole table, so it is asked only if the cell needs it.
+    pub(crate) fn from_table(
+        text: &str,
+        date_order: &dyn Fn() -> Option<DateOrder>,
+        at: ObjectDiagnostics<'_>,
+    ) -> Result<RecordTime, RecordError> {
+        if let Ok(time) = RecordTime::from_cell(text, at) {
+            return Ok(time);
+        }
+        if let Ok(instant) = parse_table_time(text, None) {
+            at.assumed("a year of two digits is between 1969 and 2068");
+            return Ok(RecordTime(instant.as_millisecond()));
+        }
+
+        let order = date_order();
+        let instant = parse_table_time(text, order)?;
+        let first = match order {
+            Some(DateOrder::MonthFirst) => "month",
+            Some(DateOrder::YearFirst) => "year",
+            _ => "day",
+        };
+        at.assumed(format!("the {first} comes first in a date, as other dates of the table show"));
+        Ok(RecordTime(instant.as_millisecond()))
     }
 
     /// A time in a deposit, where RFC 9022 section 4.1 asks for RFC 3339.

@@ -8,6 +8,7 @@
 
 mod amount_parser;
 mod csv_writer;
+mod date_order;
 mod detect_encoding;
 mod detect_file_type;
 mod detect_header;
@@ -23,6 +24,7 @@ mod xlsx_to_csv;
 
 pub use amount_parser::{ParseAmountError, parse_amount};
 pub use csv_writer::{CsvCell, CsvWriter, line};
+pub use date_order::{DateOrder, parse_table_day, parse_table_time};
 pub use detect_file_type::{FileKind, file_kind};
 pub use error::{Error, NoticeEffect, TableNotice};
 pub use expected_columns::{ColumnSpec, TableLayout, is_formula_error, same_word};

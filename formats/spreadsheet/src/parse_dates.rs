@@ -24,12 +24,12 @@ const WEEKDAYS: [&str; 7] = ["monday", "tuesday", "wednesday", "thursday", "frid
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{} {cause}: write it as 2026-01-31 or 2026-01-31 12:00:00 (UTC)", quoted(text))]
 pub struct ParseTimeError {
-    text: String,
-    cause: Cause,
+    pub(crate) text: String,
+    pub(crate) cause: Cause,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-enum Cause {
+pub(crate) enum Cause {
     #[error("is not a date")]
     Invalid,
     #[error("is ambiguous, since the day or the month can come first")]
@@ -101,17 +101,22 @@ fn instant(text: &str) -> Result<Timestamp, Cause> {
     offset(zone).ok_or(Cause::UnknownZone)?.to_timestamp(civil).map_err(|_| Cause::OutOfRange)
 }
 
-fn is_digits(text: &str) -> bool {
+pub(crate) fn is_digits(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
 }
 
-fn number<T: FromStr>(text: &str) -> Option<T> {
+pub(crate) fn number<T: FromStr>(text: &str) -> Option<T> {
     text.parse().ok().filter(|_| is_digits(text))
 }
 
 /// The index of an English name, or of its first three or more letters.
 fn name_index(names: &[&str], word: &str) -> Option<usize> {
     names.iter().position(|name| word.len() >= 3 && name.starts_with(word))
+}
+
+/// A month's number, from its digits or its English name.
+pub(crate) fn month_number(word: &str) -> Option<i8> {
+    number(word).or_else(|| name_index(&MONTHS, &word.to_ascii_lowercase()).map(|index| index as i8 + 1))
 }
 
 fn date(text: &str) -> Result<(i16, i8, i8), Cause> {
@@ -139,7 +144,7 @@ fn date(text: &str) -> Result<(i16, i8, i8), Cause> {
         _ => return Err(Cause::Invalid),
     };
 
-    let month = name_index(&MONTHS, month).map(|index| index as i8 + 1).or_else(|| number(month));
+    let month = month_number(month);
     let day = ["st", "nd", "rd", "th"].iter().find_map(|ending| day.strip_suffix(ending)).unwrap_or(day);
     let year = number(year).filter(|_| year.len() == 4);
     Ok((year.ok_or(Cause::Invalid)?, month.ok_or(Cause::Invalid)?, number(day).ok_or(Cause::Invalid)?))

@@ -1,7 +1,7 @@
 //! The rows of a table, with their cells by column name.
 
 use crate::{
-    CsvRecord, CsvRecords, Error, NoticeEffect, TableLayout, TableNotice, TableSource,
+    CsvRecord, CsvRecords, DateOrder, Error, NoticeEffect, TableLayout, TableNotice, TableSource,
     detect_header::{self, ColumnSlot, RowFormat},
     expected_columns::{FORMULA_ERRORS, is_comment, is_null},
     split_csv_cells::{has_line_break, trim},
@@ -170,6 +170,13 @@ impl<'a> TableReader<'a> {
     pub fn notices(&self) -> Vec<TableNotice> {
         let counted = self.repeated.iter().map(|(kind, (line, count))| kind.notice(*line, *count));
         self.notices.iter().cloned().chain(counted).collect()
+    }
+
+    /// Reads all rows, and [infers](DateOrder::infer) the order of the dates in these columns.
+    pub fn date_order(self, columns: &[&str]) -> Option<DateOrder> {
+        let cells =
+            |row: TableRow| columns.iter().filter_map(move |column| row.value(column).map(str::to_owned));
+        DateOrder::infer(self.flatten().flat_map(cells))
     }
 
     fn note(&mut self, line: u64, kind: Recurring) {

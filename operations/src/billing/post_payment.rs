@@ -103,7 +103,7 @@ fn payment_command(view: &View, payment: PostPayment) -> Result<billing::RecordP
     let money = parse_amount(&payment.amount)?;
     let reference = normalize_bank_reference::resolve(view, money.currency, &payment.reference)?;
     ensure_own_currency(view, &payment.registrar, money.currency)?;
-    let day = payment.day.as_deref().map(crate::parse_day).transpose();
+    let day = payment.day.as_deref().map(|day| crate::parse_day(day, None)).transpose();
     let day = day.map_err(|error| ApiError::bad_request("day", error.to_string()))?;
     let record = billing::RecordPayment { registrar: payment.registrar, money, reference, day };
 

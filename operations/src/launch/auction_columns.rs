@@ -1,11 +1,12 @@
 //! Compares the columns of a list of applications, where they stayed in an auction's results, with the application.
 
 use super::{ApplicationView, AuctionWinner};
-use crate::{ApiError, parse_file_time, parse_time, parse_units};
+use crate::{ApiError, parse_time, parse_units};
 use registry::{
     Timestamp,
     launch::{Application, ApplicationStatus},
 };
+use spreadsheet::{DateOrder, parse_table_time};
 use storage::View;
 
 /// A spreadsheet may drop the seconds of a time.
@@ -54,7 +55,7 @@ pub(super) fn contradiction(
                 }
                 None => Some("the application has no price".to_owned()),
             },
-            "submitted" if parse_file_time(cell).is_ok_and(|at| is_same_time(at, stored.submitted.0)) => None,
+            "submitted" if is_same_time(cell, stored.submitted.0) => None,
             "submitted" => Some(format!("the application has {}", stored.submitted)),
             _ => Some("a list of applications has no such column".to_owned()),
         };
@@ -65,7 +66,10 @@ pub(super) fn contradiction(
     Ok(None)
 }
 
-/// A date alone fits any time of its day.
-fn is_same_time(stated: Timestamp, stored: Timestamp) -> bool {
-    stated.0.abs_diff(stored.0) < TIME_TOLERANCE_MS || parse_time(&stored.date()) == Some(stated)
+/// A date alone fits any time of its day. The stored time shows the order of day and month.
+fn is_same_time(cell: &str, stored: Timestamp) -> bool {
+    let readings = DateOrder::ALL.into_iter().filter_map(|order| parse_table_time(cell, Some(order)).ok());
+    readings.map(|at| Timestamp(at.as_millisecond())).any(|stated| {
+        stated.0.abs_diff(stored.0) < TIME_TOLERANCE_MS || parse_time(&stored.date()) == Some(stated)
+    })
 }

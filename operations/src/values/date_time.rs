@@ -4,6 +4,7 @@ use crate::ParseFieldError;
 use registry::{DAY_MS, Timestamp};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Serialize};
+use spreadsheet::DateOrder;
 use std::borrow::Cow;
 
 /// The words in German, French and Dutch dates that don't begin an English month's name. The CLI has no catalog of texts.
@@ -66,7 +67,7 @@ impl std::str::FromStr for DateTime {
 }
 
 /// A date or time in a file, where months have only their English names.
-pub(crate) fn parse_file_time(text: &str) -> Result<Timestamp, spreadsheet::ParseTimeError> {
+fn parse_file_time(text: &str) -> Result<Timestamp, spreadsheet::ParseTimeError> {
     let as_in_table = || spreadsheet::parse_time(text).map(|at| Timestamp(at.as_millisecond()));
     Timestamp::parse(text).map_or_else(as_in_table, Ok)
 }
@@ -94,9 +95,9 @@ pub fn parse_time_of_day(text: &str, latest: Timestamp) -> Option<Timestamp> {
 ///
 /// # Errors
 /// It is no date, or can mean two days.
-pub fn parse_day(text: &str) -> Result<Timestamp, spreadsheet::ParseTimeError> {
-    finance::parse_day(text, None)
-        .or_else(|error| finance::parse_day(&in_english(text), None).map_err(|_| error))
+pub fn parse_day(text: &str, order: Option<DateOrder>) -> Result<Timestamp, spreadsheet::ParseTimeError> {
+    finance::parse_day(text, order)
+        .or_else(|error| finance::parse_day(&in_english(text), order).map_err(|_| error))
 }
 
 /// A date or time as [`DateTime`] reads it.

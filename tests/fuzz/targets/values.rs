@@ -84,7 +84,7 @@ fn read_as_billing_value(text: &str) {
     if let Some(period) = operations::TaxPeriod::parse(text) {
         assert_eq!(operations::TaxPeriod::parse(&period.to_string()), Some(period));
     }
-    let _ = operations::parse_day(text);
+    let _ = operations::parse_day(text, None);
 
     let number = BankAccount::normalize_number(text);
     assert_eq!(BankAccount::normalize_number(&number), number);

@@ -13,7 +13,7 @@ use operations::{
     label_list_columns,
 };
 use registry::billing::{Currency, Money};
-use spreadsheet::{ColumnSpec, NoticeEffect, TableLayout, TableNotice, TableRow, same_word};
+use spreadsheet::{ColumnSpec, DateOrder, NoticeEffect, TableLayout, TableNotice, TableRow, same_word};
 use std::{collections::BTreeMap, path::Path};
 
 const NOTHING_POSTED: &str = "Nothing was posted.";
@@ -93,7 +93,8 @@ fn has_lost_digits(reference: &str) -> bool {
 
 fn read_payments(file: &Path, force: bool) -> Result<Vec<(u64, PostPayment)>, CliError> {
     let mut seen = BTreeMap::new();
-    table_file::read(file, &layout(&[REFERENCE, DAY]), NOTHING_POSTED, |row| {
+    let layout = layout(&[REFERENCE, DAY]);
+    table_file::read_with_dates(file, &layout, Some("day"), NOTHING_POSTED, |row, date_order| {
         let Some((registrar, money)) = parse_row(file, row)? else { return Ok(None) };
         let reference = row.get("reference").to_owned();
         if reference.is_empty() {
@@ -109,19 +110,19 @@ fn read_payments(file: &Path, force: bool) -> Result<Vec<(u64, PostPayment)>, Cl
             return Err(RowError::DuplicateReference { reference, first });
         }
 
-        let day = parse_day(row.get("day"))?;
+        let day = parse_day(row.get("day"), date_order)?;
         Ok(Some((row.line, PostPayment { registrar, amount: money.to_string(), reference, day, force })))
     })
 }
 
-fn parse_day(text: &str) -> Result<Option<String>, RowError> {
+fn parse_day(text: &str, order: Option<DateOrder>) -> Result<Option<String>, RowError> {
     if text.is_empty() {
         return Ok(None);
     }
     if !text.contains(|c: char| c.is_ascii_digit()) {
         return Err(RowError::SplitReference(text.to_owned()));
     }
-    Ok(Some(operations::parse_day(text)?.date()))
+    Ok(Some(operations::parse_day(text, order)?.date()))
 }
 
 /// Asks the node whether it would refuse any of the payments.

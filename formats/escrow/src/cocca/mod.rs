@@ -18,7 +18,10 @@ use crate::{
 };
 use column_names::CoccaTable;
 use spreadsheet::{ColumnSpec, TableLayout, TableReader, TableRow};
-use std::path::{Path, PathBuf};
+use std::{
+    cell::LazyCell,
+    path::{Path, PathBuf},
+};
 
 /// A folder with an export.
 #[derive(Debug)]
@@ -96,9 +99,13 @@ impl CoccaExport {
             };
             log.assumed(&FileLocation { file: display_name(path), line: 0 }, message);
         }
+        let date_order = LazyCell::new(|| {
+            let reader = open(self.path(CoccaTable::Domains)?, &CoccaTable::Domains.layout()).ok()?;
+            reader.date_order(&["create_date", "expiry_date"])
+        });
         self.rows(CoccaTable::Domains, log, &mut |location, row| {
             let object = row.and_then(|row| {
-                rows_to_objects::domain(&row, &self.defaults, &location, log)
+                rows_to_objects::domain(&row, &self.defaults, &|| *date_order, &location, log)
                     .map_err(|error| error.in_object(row.value("name")))
             });
             visit(ParsedRecord {

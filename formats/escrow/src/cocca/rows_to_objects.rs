@@ -6,7 +6,7 @@ use crate::{
     RecordError, RecordMeta, RecordTime, RegistrarRecord, RgpRecord, SourceDefaults,
     source_report::Diagnostics,
 };
-use spreadsheet::{TableRow, same_word};
+use spreadsheet::{DateOrder, TableRow, same_word};
 
 const CLIENT_LOCK: [&str; 3] =
     ["clientDeleteProhibited", "clientTransferProhibited", "clientUpdateProhibited"];
@@ -90,14 +90,13 @@ pub(super) fn contact(row: &TableRow, role: &ContactColumns) -> Option<ContactRe
 pub(super) fn domain(
     row: &TableRow,
     defaults: &SourceDefaults,
+    date_order: &dyn Fn() -> Option<DateOrder>,
     location: &FileLocation,
     log: &Diagnostics,
 ) -> Result<DomainRecord, RecordError> {
     let time = |column: &str| {
-        let parsed = row.value(column).map(spreadsheet::parse_time).transpose();
-        parsed
-            .map(|time| time.map(|time| RecordTime(time.as_millisecond())))
-            .map_err(|error| RecordError::from(error).context(column))
+        let time = row.value(column).map(|text| RecordTime::from_table(text, date_order, log.at(location)));
+        time.transpose().map_err(|error| error.context(column))
     };
 
     let name = required(row, "name")?;

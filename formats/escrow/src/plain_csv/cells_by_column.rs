@@ -1,11 +1,10 @@
 //! The cells of a row, by the names of their columns.
 
-use super::day_month_order::{DateOrder, with_year_first};
 use crate::{
     AddressRecord, PhoneRecord, RecordError, RecordMeta, RecordTime, SourceDefaults, TransferRecord,
     normalize_keywords, source_report::ObjectDiagnostics,
 };
-use spreadsheet::TableRow;
+use spreadsheet::{DateOrder, TableRow};
 
 pub(super) struct Cells<'r> {
     pub row: &'r TableRow,
@@ -15,7 +14,7 @@ pub(super) struct Cells<'r> {
     pub key: &'static str,
     pub defaults: &'r SourceDefaults,
     pub at: ObjectDiagnostics<'r>,
-    /// How the table writes dates with slashes. The first call reads all of it.
+    /// How the table writes its dates. The first call reads all of it.
     pub date_order: &'r dyn Fn() -> Option<DateOrder>,
 }
 
@@ -45,11 +44,7 @@ impl Cells<'_> {
 
     pub fn time(&self, column: &str) -> Result<Option<RecordTime>, RecordError> {
         let Some(text) = self.row.value(column) else { return Ok(None) };
-        let time = RecordTime::from_cell(text, self.at).or_else(|error| {
-            let Some((text, order)) = with_year_first(text, self.date_order) else { return Err(error) };
-            self.at.assumed(order.notice());
-            RecordTime::try_parse(&text).map_err(|_| error)
-        });
+        let time = RecordTime::from_table(text, self.date_order, self.at);
         time.map(Some).map_err(|error| error.context(column))
     }
 

@@ -3,7 +3,6 @@
 
 mod cells_by_column;
 mod columns;
-mod day_month_order;
 mod find_table_files;
 mod flat_sheet;
 mod read;

@@ -3,7 +3,6 @@
 use super::{
     cells_by_column::Cells,
     columns::{columns, object},
-    day_month_order::DateOrder,
     find_table_files::TableFile,
     flat_sheet::FlatSheet,
     registrant_handles::{Fingerprint, FirstDomains},
@@ -20,6 +19,16 @@ use std::{
     cell::LazyCell,
     collections::{HashMap, HashSet},
 };
+
+const DATE_COLUMNS: [&str; 7] = [
+    "expiry",
+    "created",
+    "updated",
+    "transferred",
+    "transfer_requested",
+    "transfer_answer_at",
+    "transfer_expiry",
+];
 
 /// A table, and how to read it.
 pub(super) struct Table<'t> {
@@ -188,7 +197,7 @@ impl Table<'_> {
         }
 
         // Detection reads the file again, so it runs only if a date needs it.
-        let order = LazyCell::new(|| self.open().ok().and_then(DateOrder::detect));
+        let order = LazyCell::new(|| self.open().ok()?.date_order(&DATE_COLUMNS));
         let date_order = &|| *order;
 
         for row in reader.by_ref() {

@@ -85,7 +85,7 @@ fn infers_date_order_from_other_rows() {
     let american = read(beside("1/25/2020,"));
     assert_eq!(british.domain("a.test").expiry, time("2030-04-03T13:30:00Z"));
     assert_eq!(american.domain("a.test").expiry, time("2030-03-04T13:30:00Z"));
-    american.assert_notices(&["assumed: in dates with slashes, the month comes first"]);
+    american.assert_notices(&["assumed: the month comes first in a date"]);
     for undecided in ["25/01/2020,1/25/2021", "25.01.2020,", "01/01/2020,"] {
         assert_refused(beside(undecided), "is ambiguous");
     }

@@ -19,7 +19,7 @@ use super::{
 use amounts::{MarkedAmount, currencies, currency_in};
 use other_columns::OtherColumn;
 use registry::billing::{BankCsvFormat, Currency, Money};
-use spreadsheet::CsvRecord;
+use spreadsheet::{CsvRecord, DateOrder};
 use std::collections::BTreeMap;
 
 const MONEY: [ColumnRole; 3] = [ColumnRole::Amount, ColumnRole::Credit, ColumnRole::Debit];
@@ -51,7 +51,7 @@ struct RowReader<'t> {
     others: Vec<OtherColumn<'t>>,
     /// By line, the column that speaks against the amount's sign.
     doubtful_signs: BTreeMap<u64, usize>,
-    date_order: Option<&'t str>,
+    date_order: Option<DateOrder>,
     default_currency: Option<Currency>,
     /// The fewest cells that a transaction has.
     width: usize,
@@ -112,13 +112,14 @@ impl<'t> RowReader<'t> {
     fn new(table: &'t StatementTable, default_currency: Option<Currency>) -> RowReader<'t> {
         let below = table.rows.iter().filter(|row| row.line > table.header.line);
         let dated: Vec<_> = below.filter(|row| dates::is_date(table.cell(row, ColumnRole::Date))).collect();
-        let days: Vec<_> = dated.iter().map(|row| table.cell(row, ColumnRole::Date)).collect();
+        let days = dated.iter().map(|row| table.cell(row, ColumnRole::Date));
         let mut amounts =
             dated.iter().filter_map(|row| MarkedAmount::split(table.cell(row, ColumnRole::Amount)).value());
         let has_signs =
             table.position(ColumnRole::Direction).or(table.position(ColumnRole::Credit)).is_some()
                 || amounts.any(|amount| amount < 0);
-        let date_order = table.format.date_order.as_deref().or_else(|| dates::infer_order(&days));
+        let chosen_order = table.format.date_order.as_deref().and_then(dates::named_order);
+        let date_order = chosen_order.or_else(|| DateOrder::infer(days));
 
         RowReader {
             table,

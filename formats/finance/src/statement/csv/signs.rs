@@ -2,14 +2,14 @@
 
 use super::{ColumnRole, StatementTable, amounts::MarkedAmount, dates::parse_day, roles::without_currency};
 use crate::statement::words::BALANCE_TITLES;
-use spreadsheet::CsvRecord;
+use spreadsheet::{CsvRecord, DateOrder};
 use std::collections::BTreeMap;
 
 /// The lines of such rows, each with the column that speaks against it.
 pub fn doubtful(
     table: &StatementTable,
     rows: &[&CsvRecord],
-    date_order: Option<&str>,
+    date_order: Option<DateOrder>,
 ) -> BTreeMap<u64, usize> {
     let mut found = BTreeMap::new();
     let Some(amount) = table.position(ColumnRole::Amount) else { return found };
