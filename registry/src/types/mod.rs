@@ -19,3 +19,4 @@ pub mod transfer;
 pub mod unsafe_chars;
 pub mod url;
 pub mod value_limits;
+pub mod zone_syntax;

@@ -1,6 +1,9 @@
 //! DS and DNSKEY records as users paste them: only the data, or whole lines from a zone file or from `dig`.
 
-use super::dnssec::{DnsKey, Ds};
+use super::{
+    dnssec::{DnsKey, Ds},
+    zone_syntax,
+};
 use data_encoding::BASE64;
 use std::fmt;
 
@@ -16,9 +19,13 @@ pub fn lines(text: &str) -> Vec<String> {
     let mut joined = String::new();
     let mut is_open = false;
     for line in text.lines() {
-        let line = line.split(';').next().unwrap_or_default();
-        is_open = (is_open || line.contains('(')) && !line.contains(')');
-        joined.push_str(&line.replace(['(', ')'], " "));
+        for word in zone_syntax::words(line) {
+            match word.unwrap_or_else(|unclosed| unclosed.0) {
+                "(" => is_open = true,
+                ")" => is_open = false,
+                word => joined.extend([word, " "]),
+            }
+        }
         joined.push(if is_open { ' ' } else { '\n' });
     }
     joined.lines().map(str::trim).filter(|line| !line.is_empty()).map(str::to_owned).collect()

@@ -9,6 +9,7 @@ use crate::{
     types::{
         dnssec::{Ds, DsError, parse_hex},
         domain_name::DomainName,
+        zone_syntax,
     },
 };
 use std::net::{Ipv4Addr, Ipv6Addr};
@@ -143,7 +144,8 @@ impl OwnRecord {
             return Err(RecordError::Form);
         }
 
-        let words = split(line)?;
+        let words = zone_syntax::words(line).filter(|word| !matches!(word, Ok("(" | ")")));
+        let words = words.collect::<Result<Vec<_>, _>>().map_err(|_| RecordError::Quote)?;
         let (first, mut rest) = words.split_first().ok_or(RecordError::Form)?;
         let owner = absolute(first, zone)?;
         if owner != zone.as_str() && !owner.ends_with(&format!(".{zone}")) {
@@ -255,31 +257,6 @@ impl Field {
             Field::Hex => parse_hex(&words.concat()),
         })
     }
-}
-
-/// Splits an ASCII line into words, and drops parentheses and a comment. Quoted words keep their quotation marks.
-fn split(line: &str) -> Result<Vec<&str>, RecordError> {
-    let mut words = Vec::new();
-    let mut start = None;
-    let mut is_quoted = false;
-    let mut is_escaped = false;
-    for (at, byte) in line.bytes().chain([b' ']).enumerate() {
-        match byte {
-            _ if is_escaped => is_escaped = at == line.len(),
-            b' ' | b'\t' | b'(' | b')' | b';' if !is_quoted => {
-                words.extend(start.take().map(|start| &line[start..at]));
-                if byte == b';' {
-                    break;
-                }
-            }
-            _ => {
-                start.get_or_insert(at);
-                is_escaped = byte == b'\\';
-                is_quoted ^= byte == b'"';
-            }
-        }
-    }
-    if is_quoted || is_escaped { Err(RecordError::Quote) } else { Ok(words) }
 }
 
 /// The bytes of a string, in which `\"` is a quotation mark and `\195` a byte.

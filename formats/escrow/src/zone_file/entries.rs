@@ -4,6 +4,7 @@ use crate::{
     error::{FileLocation, SourceError, display_name},
     list_input_files,
 };
+use registry::types::zone_syntax;
 use std::{
     fs::File,
     io::{BufRead, BufReader, Cursor, Read},
@@ -153,39 +154,14 @@ fn is_transfer_banner(line: &str) -> bool {
 
 /// Adds the words of a line. Returns whether a parenthesis is open at its end.
 fn split(line: &str, mut is_open: bool, words: &mut Vec<String>) -> Result<bool, SplitError> {
-    let mut start = None;
-    let mut is_quoted = false;
-    let mut is_escaped = false;
-    for (at, byte) in line.bytes().enumerate() {
-        // DOS ends a file with 0x1A.
-        let is_separator = matches!(byte, b' ' | b'\t' | b'\r' | b'\n' | 0x1A | b'(' | b')' | b';');
-        if is_escaped {
-            is_escaped = false;
-            continue;
-        }
-        if is_quoted || !is_separator {
-            start = start.or(Some(at));
-            is_escaped = byte == b'\\';
-            is_quoted ^= byte == b'"';
-            continue;
-        }
-
-        if let Some(start) = start.take() {
-            words.push(line[start..at].to_owned());
-        }
-        match byte {
-            b';' => break,
+    for word in zone_syntax::words(line) {
+        match word.map_err(|_| SplitError::OpenQuote)? {
             // Otherwise a forgotten parenthesis would swallow the records that follow it.
-            b'(' if is_open => return Err(SplitError::OpenParenthesis),
-            b')' if !is_open => return Err(SplitError::StrayParenthesis),
-            b'(' | b')' => is_open = !is_open,
-            _ => {}
+            "(" if is_open => return Err(SplitError::OpenParenthesis),
+            ")" if !is_open => return Err(SplitError::StrayParenthesis),
+            "(" | ")" => is_open = !is_open,
+            word => words.push(word.to_owned()),
         }
     }
-
-    if is_quoted {
-        return Err(SplitError::OpenQuote);
-    }
-    words.extend(start.map(|start| line[start..].to_owned()));
     Ok(is_open)
 }
