@@ -1,5 +1,6 @@
 //! Splits a zone file into entries: the words of a line, or of several lines that parentheses join.
 
+use super::completeness::Completeness;
 use crate::{
     error::{FileLocation, SourceError, display_name},
     list_input_files,
@@ -18,9 +19,6 @@ const ZONE_FILE_MAX: u64 = 2 << 30;
 const ENTRY_BYTES_MAX: u64 = 1 << 20;
 /// The size of the largest file that has to be converted in memory.
 const CONVERTED_BYTES_MAX: u64 = 256 << 20;
-/// What `dig` prints when it loses the server. It then tries again, so these do no harm before the first record.
-const LOST_CONNECTION: [&str; 3] =
-    [";; communications error", ";; connection timed out", ";; no servers could be reached"];
 
 pub(super) struct Entry {
     pub location: FileLocation,
@@ -35,9 +33,7 @@ pub(super) struct Entries<'a> {
     file: Arc<str>,
     line: u64,
     buffer: Vec<u8>,
-    has_entries: bool,
-    /// The banner of `dig`, if it promises a transfer that ends with a second SOA record.
-    pub transfer_banner: Option<FileLocation>,
+    pub completeness: Completeness,
 }
 
 #[derive(Debug, thiserror::Error)]
@@ -50,8 +46,6 @@ enum SplitError {
     StrayParenthesis,
     #[error("this record is longer than {} MiB", ENTRY_BYTES_MAX >> 20)]
     TooLong,
-    #[error("dig says here that the transfer has failed, so the zone is incomplete")]
-    FailedTransfer,
 }
 
 impl<'a> Entries<'a> {
@@ -61,8 +55,7 @@ impl<'a> Entries<'a> {
             file,
             line: 0,
             buffer: Vec::new(),
-            has_entries: false,
-            transfer_banner: None,
+            completeness: Completeness::default(),
         }
     }
 
@@ -131,25 +124,15 @@ impl<'a> Entries<'a> {
                 return Err(SourceError::at(&entry.location, SplitError::TooLong));
             }
 
-            let is_cut_off = self.has_entries && LOST_CONNECTION.iter().any(|start| text.starts_with(start));
-            if is_cut_off || text.starts_with("; Transfer failed") {
-                return Err(SourceError::at(&entry.location, SplitError::FailedTransfer));
-            }
-            if !self.has_entries && is_transfer_banner(text) {
-                self.transfer_banner = Some(entry.location.clone());
+            if text.starts_with(';') {
+                self.completeness.see_comment(text, &entry.location)?;
             }
 
             is_open = split(text, is_open, &mut entry.words)
                 .map_err(|error| SourceError::at(&entry.location, error))?;
         }
-        self.has_entries = true;
         Ok(Some(entry))
     }
-}
-
-/// The banner repeats the command line. With `+onesoa`, `dig` leaves out the closing SOA record.
-fn is_transfer_banner(line: &str) -> bool {
-    line.starts_with("; <<>> DiG") && !line.contains("+onesoa")
 }
 
 /// Adds the words of a line. Returns whether a parenthesis is open at its end.

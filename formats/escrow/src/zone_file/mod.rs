@@ -6,6 +6,7 @@
 //! The reader of the crate `domain` doesn't do for an import: it holds the whole file in memory, tells no record's line,
 //! and stops at a TTL such as `1d` and at each type whose data it can't parse.
 
+mod completeness;
 mod entries;
 mod names;
 mod old_zones;

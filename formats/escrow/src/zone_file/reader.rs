@@ -58,7 +58,6 @@ pub struct ZoneReader<'a> {
     last_owner: Option<String>,
     last_ttl_s: Option<u32>,
     default_ttl_s: Option<u32>,
-    soa_records: u64,
 }
 
 #[derive(Debug, thiserror::Error)]
@@ -75,11 +74,6 @@ enum EntryError {
     Invisible(String),
     #[error("the first record has no name: remove the blanks before it")]
     NoOwner,
-    #[error(
-        "this transfer by dig lacks its closing SOA record, so the zone is incomplete; transfer it again, or remove \
-         this line if you know that it is complete"
-    )]
-    CutOffTransfer,
     #[error("{0:?} is not a TTL")]
     Ttl(String),
     #[error("{0:?} is not the type of a record: write NAME [TTL] [IN] TYPE DATA, with ; before a comment")]
@@ -112,14 +106,13 @@ impl<'a> ZoneReader<'a> {
             last_owner: None,
             last_ttl_s: None,
             default_ttl_s: None,
-            soa_records: 0,
         }
     }
 
     /// The next record, or `None` at the end of the file.
     ///
     /// # Errors
-    /// A line is malformed, or has `$INCLUDE` or `$GENERATE`. The file is a transfer that was cut off.
+    /// A line is malformed, or has `$INCLUDE` or `$GENERATE`. The file shows that it was cut off.
     pub fn read(&mut self) -> Result<Option<ZoneFileRecord>, SourceError> {
         while let Some(entry) = self.entries.read()? {
             let location = entry.location.clone();
@@ -129,17 +122,12 @@ impl<'a> ZoneReader<'a> {
                 self.record(entry)
             };
             if let Some(record) = result.map_err(|error| SourceError::at(&location, error))? {
-                self.soa_records += u64::from(record.rtype == Rtype::SOA);
+                self.entries.completeness.see_record(&record);
                 return Ok(Some(record));
             }
         }
 
-        // The closing SOA record need not be the last, because people add records to such a file.
-        if let Some(banner) = &self.entries.transfer_banner
-            && self.soa_records < 2
-        {
-            return Err(SourceError::at(banner, EntryError::CutOffTransfer));
-        }
+        self.entries.completeness.check()?;
         Ok(None)
     }
 

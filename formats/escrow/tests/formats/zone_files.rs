@@ -175,7 +175,7 @@ fn errors_name_the_line_and_the_cause() {
         ("a TXT ( x\nb NS x.\nc TXT ( y )", "the parenthesis of this record is never closed"),
         ("a NS x. )", "a parenthesis is closed that was never opened"),
         ("@ SOA ns. admin. 2 1 1 1 1", "this SOA record differs from the first"),
-        ("; Transfer failed.", "dig says here that the transfer has failed"),
+        ("; Transfer failed.", "this line says that the transfer has failed"),
         (&too_long, "this record is longer than 1 MiB"),
     ] {
         let error = alone(format!("{SOA}{line}\n")).err().unwrap().to_string();
@@ -272,16 +272,39 @@ fn a_transfer_that_was_cut_off_is_refused() {
     for lost in [
         ";; communications error to 192.0.2.1#53: end of file",
         ";; connection timed out; no servers could be reached",
+        ";; ERROR: failed to query server 192.0.2.1@53(TCP)",
     ] {
         let error = alone(format!("{start}{lost}\n")).err().unwrap().to_string();
-        assert!(error.contains("xx.zone:3: dig says here that the transfer has failed"), "{error}");
+        assert!(error.contains("xx.zone:3: this line says that the transfer has failed"), "{error}");
         alone(format!("{lost}\n{banner}\n{start}{SOA}")).unwrap();
     }
 
     let error = alone(format!("{banner}\n{start}")).err().unwrap().to_string();
-    assert!(error.contains("xx.zone:1: this transfer by dig lacks its closing SOA record"), "{error}");
+    assert!(error.contains("xx.zone:1: this transfer lacks its closing SOA record"), "{error}");
     alone(format!("{banner} +onesoa\n{start}")).unwrap();
     alone(format!("{banner}\n{start}{SOA}b NS x.invalid.\n")).unwrap();
+}
+
+#[test]
+fn each_sign_of_a_missing_end_is_enough() {
+    let start = format!("{SOA}a.xx. 60 IN NS x.invalid.\n");
+    let header = ";; AXFR for xx.\n";
+    let totals = ";; Received 91 B (1 messages, 2 records)\n";
+    for (text, end, cause) in [
+        (format!("{header}{start}"), SOA, "closing SOA record"),
+        (format!("{header}{start}{totals}{header}{start}"), SOA, "closing SOA record"),
+        (format!(";; Zone dump (Knot DNS 3.4.6)\n{start}"), ";; Written 2 records\n", "closing comment"),
+        (format!("{start}a NSEC b.xx. NS\n"), "b NSEC XX. NS\n", "lacks its last one"),
+        (format!("{start}a1 NSEC3 1 1 0 - B1 NS\n"), "b1 NSEC3 1 1 0 - A1 NS\n", "lacks its last one"),
+    ] {
+        let error = alone(&text).err().unwrap().to_string();
+        assert!(error.contains(cause), "{error}");
+        alone(text + end).unwrap();
+    }
+
+    assert!(alone(format!("{start}{totals}")).is_err());
+    alone(format!("{start}{SOA}{totals}")).unwrap();
+    alone(format!("{start}@ NSEC a.xx. NS SOA\n")).unwrap();
 }
 
 #[test]
