@@ -50,4 +50,4 @@ pub use repository_ids::is_repository_id;
 pub use source_report::{CensusCount, NoticeKind, SourceNotice, SourceReport};
 pub use timestamp::RecordTime;
 pub use write_any_format::RecordWriter;
-pub use zone_file::{OldZones, ZoneFileRecord, ZoneReader, suffixes};
+pub use zone_file::{OldZones, ZoneFileRecord, ZoneReader, record_type_name, suffixes};

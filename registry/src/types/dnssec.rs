@@ -206,7 +206,7 @@ impl FromStr for Ds {
             let mut words = text.split_whitespace();
             Some(Ds {
                 key_tag: words.next()?.parse().ok()?,
-                algorithm: words.next()?.parse().ok()?,
+                algorithm: parse_algorithm(words.next()?)?,
                 digest_type: words.next()?.parse().ok()?,
                 // a zone file may break the digest into several words
                 digest: parse_hex(&words.collect::<String>()).filter(|digest| !digest.is_empty())?.into(),
@@ -214,6 +214,34 @@ impl FromStr for Ds {
         };
         parse().ok_or(ParseDsError)
     }
+}
+
+/// An algorithm's number, or its mnemonic in IANA's registry (RFC 4034 sections 2.2 and 5.3).
+pub fn parse_algorithm(word: &str) -> Option<u8> {
+    const MNEMONICS: [(&str, u8); 19] = [
+        ("RSAMD5", 1),
+        ("DH", 2),
+        ("DSA", 3),
+        ("RSASHA1", 5),
+        ("DSA-NSEC3-SHA1", 6),
+        ("RSASHA1-NSEC3-SHA1", 7),
+        ("RSASHA256", 8),
+        ("RSASHA512", 10),
+        ("ECC-GOST", 12),
+        ("ECDSAP256SHA256", 13),
+        ("ECDSAP384SHA384", 14),
+        ("ED25519", 15),
+        ("ED448", 16),
+        ("SM2SM3", 17),
+        ("MLDSA44", 18),
+        ("ECC-GOST12", 23),
+        ("INDIRECT", 252),
+        ("PRIVATEDNS", 253),
+        ("PRIVATEOID", 254),
+    ];
+    let named =
+        || MNEMONICS.iter().find(|(name, _)| name.eq_ignore_ascii_case(word)).map(|(_, number)| *number);
+    word.parse().ok().or_else(named)
 }
 
 /// The bytes for pairs of hexadecimal digits in either case.
@@ -267,6 +295,7 @@ mod tests {
     #[test]
     fn parses_a_record_as_in_a_zone_file() {
         assert_eq!("12345 13 2 0a0B 0C".parse::<Ds>().unwrap().to_string(), "12345 13 2 0A0B0C");
+        assert_eq!("1 ed25519 2 0A".parse::<Ds>().unwrap().algorithm, 15);
         for bad in ["", "1 2 3", "1 2 3 0", "1 2 3 zz", "1 2 3 +1", "x 2 3 00", "1 2 3 é"] {
             assert_eq!(bad.parse::<Ds>(), Err(ParseDsError), "{bad}");
         }

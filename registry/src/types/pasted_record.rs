@@ -1,7 +1,7 @@
 //! DS and DNSKEY records as users paste them: only the data, or whole lines from a zone file or from `dig`.
 
 use super::{
-    dnssec::{DnsKey, Ds},
+    dnssec::{DnsKey, Ds, parse_algorithm},
     zone_syntax,
 };
 use data_encoding::BASE64;
@@ -43,7 +43,7 @@ pub fn key(text: &str) -> Option<PastedRecord<DnsKey>> {
         Some(DnsKey {
             flags: flags.parse().ok()?,
             protocol: protocol.parse().ok()?,
-            algorithm: algorithm.parse().ok()?,
+            algorithm: parse_algorithm(algorithm)?,
             key: BASE64.decode(key.concat().as_bytes()).ok().filter(|key| !key.is_empty())?.into(),
         })
     })

@@ -3,7 +3,7 @@
 use super::{LossCause, Survey, ZoneFindingKind};
 use crate::{
     FileLocation,
-    zone_file::{Delegation, OtherRecord, parent, suffixes},
+    zone_file::{ALIAS, Delegation, OtherRecord, parent, record_type_name, suffixes},
 };
 use domain::base::iana::Rtype;
 use registry::{DomainName, zone::OwnRecord};
@@ -38,13 +38,13 @@ impl Survey<'_> {
         }
 
         for OtherRecord { record, is_outside } in &zones.others {
-            let data = format!("{} {}", record.rtype, record.data.join(" "));
+            let data = format!("{} {}", record_type_name(record.rtype), record.data.join(" "));
             let kind = if *is_outside {
                 ZoneFindingKind::Outside
             } else if self.is_delegated(&record.owner) {
                 ZoneFindingKind::Hidden
             } else {
-                if [Rtype::MX, Rtype::CNAME].contains(&record.rtype) {
+                if [Rtype::MX, Rtype::CNAME, ALIAS].contains(&record.rtype) {
                     self.refuse_if_needed(&record.location, &record.owner, record.rtype);
                 }
                 self.kind_of_own_record(&record.owner, &format!("{}. {data}", record.owner))
@@ -142,7 +142,11 @@ impl Survey<'_> {
         let tlds = &self.view.tlds;
         let Some(domain) = tlds.domain_of(owner) else { return };
         if !tlds.has_own_record(owner, rtype) && self.undelegated.remove(domain) {
-            self.refuse(location, domain, LossCause::OnlyRecords(format!("{owner}. {rtype}")));
+            self.refuse(
+                location,
+                domain,
+                LossCause::OnlyRecords(format!("{owner}. {}", record_type_name(rtype))),
+            );
         }
     }
 

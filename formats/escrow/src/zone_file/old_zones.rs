@@ -118,7 +118,7 @@ impl OldZones {
                 servers.push(server);
             }
             Rtype::DS if !is_apex => {
-                let form = "KEYTAG ALGORITHM DIGESTTYPE DIGEST, in numbers";
+                let form = "KEYTAG ALGORITHM DIGESTTYPE DIGEST";
                 let ds = record.data.join(" ").parse().map_err(|_| malformed(&record, form))?;
                 let list = &mut self.delegation_for(&record).ds;
                 list.reserve_exact(1);

@@ -9,6 +9,7 @@ use crate::{
     source_report::sanitize,
 };
 use domain::base::iana::Rtype;
+use registry::types::dnssec::parse_algorithm;
 use std::{fs::File, io::Read, path::Path, sync::Arc};
 
 /// What each signer makes for itself. BIND keeps its state in the type 65534.
@@ -25,6 +26,13 @@ const SIGNER_TYPES: [Rtype; 8] = [
 /// The types whose last field is a name, with the number of their fields.
 const TARGET_TYPES: [(Rtype, usize); 6] =
     [(Rtype::NS, 1), (Rtype::CNAME, 1), (Rtype::DNAME, 1), (Rtype::PTR, 1), (Rtype::MX, 2), (Rtype::SRV, 4)];
+/// Makes a name resolve like its target. The number is that of PowerDNS.
+pub(crate) const ALIAS: Rtype = Rtype::from_int(65401);
+/// Types of PowerDNS, hosting providers and Windows that IANA doesn't know.
+const VENDOR_TYPES: [(&str, Rtype); 3] =
+    [("ALIAS", ALIAS), ("WINS", Rtype::from_int(65281)), ("WINSR", Rtype::from_int(65282))];
+/// The longest name, without its final dot (RFC 1035 section 2.3.4).
+const NAME_BYTES_MAX: usize = 253;
 /// How much of a file tells whether it is a zone file.
 const SAMPLE_BYTES: u64 = 64 << 10;
 
@@ -38,7 +46,7 @@ pub struct ZoneFileRecord {
     pub ttl_s: Option<u32>,
     pub rtype: Rtype,
     /// The words of the data, at least one. The name in an NS, CNAME, DNAME, PTR, MX or SRV record is absolute, with
-    /// its final dot.
+    /// its final dot. The algorithm in a DS or DNSKEY record is a number.
     pub data: Vec<String>,
 }
 
@@ -72,6 +80,10 @@ enum EntryError {
     NoOrigin(String),
     #[error("the name {0:?} has an invisible character: remove it")]
     Invisible(String),
+    #[error(
+        "with its origin, the name {0:?} has more than {NAME_BYTES_MAX} characters: end whole names with a dot"
+    )]
+    LongName(String),
     #[error("the first record has no name: remove the blanks before it")]
     NoOwner,
     #[error("{0:?} is not a TTL")]
@@ -148,16 +160,16 @@ impl<'a> ZoneReader<'a> {
     /// `None` for the signature of a transfer, which `dig` prints among the records.
     fn record(&mut self, entry: Entry) -> Result<Option<ZoneFileRecord>, EntryError> {
         let mut words = entry.words.into_iter();
-        let owner = if entry.is_indented {
-            self.last_owner.clone().ok_or(EntryError::NoOwner)?
-        } else {
-            self.name(&words.next().ok_or(EntryError::Incomplete)?)?
-        };
+        let owner_word = if entry.is_indented { None } else { words.next() };
 
         // The TTL and the class come in either order, and both are optional.
         let mut own_ttl_s = None;
         let rtype = loop {
             let word = words.next().ok_or(EntryError::Incomplete)?;
+            // Windows notes when a record was last refreshed.
+            if word.starts_with("[AGE:") {
+                continue;
+            }
             if own_ttl_s.is_none() && word.starts_with(|c: char| c.is_ascii_digit()) {
                 own_ttl_s = Some(parse_ttl(&word)?);
             } else if !["IN", "CLASS1", "ANY"].iter().any(|class| class.eq_ignore_ascii_case(&word)) {
@@ -168,6 +180,11 @@ impl<'a> ZoneReader<'a> {
             return Ok(None);
         }
 
+        let owner = match owner_word {
+            None => self.last_owner.clone().ok_or(EntryError::NoOwner)?,
+            Some(word) if rtype == Rtype::SOA => self.apex(&word)?,
+            Some(word) => self.name(&word)?,
+        };
         if rtype == Rtype::SOA && !self.is_origin_stated {
             self.origin = Some(owner.clone());
             self.is_origin_stated = true;
@@ -194,7 +211,30 @@ impl<'a> ZoneReader<'a> {
             }
             words[found - 1] = self.name(&words[found - 1])? + ".";
         }
+
+        let algorithm = match rtype {
+            Rtype::DS => words.get_mut(1),
+            Rtype::DNSKEY => words.get_mut(2),
+            _ => None,
+        };
+        if let Some(word) = algorithm
+            && let Some(number) = parse_algorithm(word)
+        {
+            *word = number.to_string();
+        }
         Ok(words)
+    }
+
+    /// The owner of an SOA record. Cloudflare writes it without its final dot.
+    fn apex(&self, word: &str) -> Result<String, EntryError> {
+        let is_relative = word != "@" && !word.ends_with('.');
+        if is_relative {
+            let whole = self.name(&format!("{word}."))?;
+            if !self.is_origin_stated || self.origin.as_ref() == Some(&whole) {
+                return Ok(whole);
+            }
+        }
+        self.name(word)
     }
 
     fn name(&self, word: &str) -> Result<String, EntryError> {
@@ -202,7 +242,14 @@ impl<'a> ZoneReader<'a> {
         if !is_plain && word.contains(|c: char| c.is_control() || c.is_whitespace()) {
             return Err(EntryError::Invisible(sanitize(word)));
         }
-        absolute(word, self.origin.as_deref()).ok_or_else(|| EntryError::NoOrigin(sanitize(word)))
+        let name =
+            absolute(word, self.origin.as_deref()).ok_or_else(|| EntryError::NoOrigin(sanitize(word)))?;
+
+        // An escape has four characters for one byte.
+        if name.len() > NAME_BYTES_MAX + 3 * name.matches('\\').count() {
+            return Err(EntryError::LongName(sanitize(word)));
+        }
+        Ok(name)
     }
 }
 
@@ -214,9 +261,18 @@ fn parse_type(word: &str) -> Result<Rtype, EntryError> {
         "RRSIG" => Ok(Rtype::RRSIG),
         "NSEC" => Ok(Rtype::NSEC),
         "NSEC3" => Ok(Rtype::NSEC3),
-        _ if word.is_ascii() => word.parse().map_err(|_| EntryError::Type(sanitize(word))),
+        _ if word.is_ascii() => word.parse().or_else(|_| {
+            let found = VENDOR_TYPES.iter().find(|(name, _)| name.eq_ignore_ascii_case(word));
+            found.map(|(_, rtype)| *rtype).ok_or_else(|| EntryError::Type(sanitize(word)))
+        }),
         _ => Err(EntryError::Type(sanitize(word))),
     }
+}
+
+/// A type as a zone file writes it.
+pub fn record_type_name(rtype: Rtype) -> String {
+    let found = VENDOR_TYPES.iter().find(|(_, known)| *known == rtype);
+    found.map_or_else(|| rtype.to_string(), |(name, _)| (*name).to_owned())
 }
 
 /// Seconds, or BIND's form with units, such as `1d12h`.

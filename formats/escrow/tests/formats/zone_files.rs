@@ -136,6 +136,9 @@ fn all_spellings_of_a_zone_give_the_same_objects() {
         format!("\u{feff}{}\x1a", clean.replace('\n', "\r\n")),
         clean.replace('\n', "\r"),
         clean.to_uppercase(),
+        clean.replacen("xx.", "xx", 1),
+        format!("$ORIGIN xx.\n{}", clean.replacen("xx.", "xx", 1)),
+        clean.replace("60 IN A", "[AGE:3636304] 60 A"),
         clean.to_lowercase().replace("60 in", "in 1h30m"),
         clean.replace("a.xx", "\\097.x\\x").replace("IN NS", "CLASS1 TYPE2"),
         clean.lines().rev().map(|line| format!("{line}\n")).collect::<String>().repeat(2),
@@ -146,6 +149,24 @@ fn all_spellings_of_a_zone_give_the_same_objects() {
     for file in files {
         assert_eq!(alone(&file).unwrap().read.objects, expected, "{}", String::from_utf8_lossy(&file));
     }
+}
+
+#[test]
+fn an_algorithm_can_be_named_and_an_alias_is_listed() {
+    let records =
+        format!("a NS x.invalid.\n NS y.invalid.\n DS 1 ECDSAP256SHA256 2 {DIGEST}\n@ ALIAS x.invalid.\n");
+    let zone = alone([SOA, &records].concat()).unwrap();
+    assert_eq!(zone.read.domain("a.xx").ds[0].algorithm, 13);
+    assert_eq!(zone.findings, ["unsupported: xx. 60 ALIAS x.invalid."]);
+}
+
+#[test]
+fn relative_origins_never_add_up_to_more_than_a_name() {
+    let error = alone([SOA, &"$ORIGIN abcdefghi\n".repeat(3000)].concat()).err().unwrap().to_string();
+    assert!(
+        error.contains("xx.zone:27: with its origin, the name \"abcdefghi\" has more than 253"),
+        "{error}"
+    );
 }
 
 #[test]

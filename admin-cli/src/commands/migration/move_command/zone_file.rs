@@ -9,7 +9,7 @@ use domain::{
     rdata::ZoneRecordData,
     zonefile::inplace::{Entry, ScannedRecordData, Zonefile},
 };
-use escrow::{FileLocation, SourceError, ZoneFileRecord, ZoneReader};
+use escrow::{FileLocation, SourceError, ZoneFileRecord, ZoneReader, record_type_name};
 use registry::{
     DomainName,
     types::dnssec::{DnsKey, hex},
@@ -31,7 +31,7 @@ pub struct ZoneRecord {
 
 impl fmt::Display for ZoneRecord {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}. {} {}", self.owner, self.rtype, self.data)
+        write!(f, "{}. {} {}", self.owner, record_type_name(self.rtype), self.data)
     }
 }
 
