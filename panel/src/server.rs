@@ -334,7 +334,7 @@ async fn build_context(
         query,
         form,
         original_request: None,
-        bearer: text("authorization").and_then(|text| text.strip_prefix("Bearer ")).map(str::to_owned),
+        bearer: net::bearer_token(&parts.headers).map(str::to_owned),
         authenticator_cookie: find_cookie(&parts.headers, AUTHENTICATOR_COOKIE).unwrap_or_default().into(),
         peer,
         log,

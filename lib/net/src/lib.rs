@@ -4,6 +4,7 @@
 //! Not here: EPP, WHOIS, RDAP and DAS themselves (see the crates next to this one), mutual TLS between the nodes of a
 //! cluster (`raft`), and configuration files (`node`).
 
+mod bearer_token;
 mod blocking_work;
 mod client_cert_fingerprint;
 mod connection_deadline;
@@ -27,6 +28,7 @@ pub mod tls;
 mod transfer_time;
 mod write_timeout;
 
+pub use bearer_token::bearer_token;
 pub use blocking_work::{StreamThread, blocking, blocking_stream, poll_blocking, uncounted};
 pub use client_cert_fingerprint::Fingerprint;
 pub use connection_deadline::{ConnectionDeadline, Interrupted};

@@ -13,8 +13,8 @@ use hyper::{
     Method, Response, StatusCode,
     body::Body,
     header::{
-        ACCESS_CONTROL_ALLOW_ORIGIN, ALLOW, AUTHORIZATION, CACHE_CONTROL, CONTENT_LENGTH, CONTENT_TYPE,
-        HeaderMap, HeaderValue, RETRY_AFTER, VARY, WWW_AUTHENTICATE, X_CONTENT_TYPE_OPTIONS,
+        ACCESS_CONTROL_ALLOW_ORIGIN, ALLOW, CACHE_CONTROL, CONTENT_LENGTH, CONTENT_TYPE, HeaderMap,
+        HeaderValue, RETRY_AFTER, VARY, WWW_AUTHENTICATE, X_CONTENT_TYPE_OPTIONS,
     },
     http::request::Parts,
 };
@@ -73,7 +73,7 @@ async fn respond_rdap<B: Backend>(
     let started = Instant::now();
     let query = parse_query(request);
     let selection = repositories.select(query.as_ref().ok());
-    let token = bearer_token(request);
+    let token = net::bearer_token(&request.headers);
     let has_token = token.is_some();
 
     // A request that is not valid counts against the limit too.
@@ -153,16 +153,6 @@ fn parse_query(request: &Parts) -> Result<Query, RdapError> {
         return Err(RdapError::Method);
     }
     Ok(Query::parse(request.uri.path())?)
-}
-
-/// Returns the token of the header `Authorization`. Other schemes are ignored: they may be meant for a proxy.
-fn bearer_token(request: &Parts) -> Option<&str> {
-    let authorization = request.headers.get(AUTHORIZATION)?.to_str().ok()?;
-    let (scheme, token) = authorization.split_once(' ')?;
-    if !scheme.eq_ignore_ascii_case("bearer") {
-        return None;
-    }
-    Some(token.trim())
 }
 
 /// Answers a valid query of a client that is within its rate limit.

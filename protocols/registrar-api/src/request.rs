@@ -163,16 +163,9 @@ pub(crate) fn header<'h>(headers: &'h HeaderMap, name: &str) -> Result<Option<&'
     }
 }
 
-/// The token of RFC 6750 section 2.1.
 pub(crate) fn bearer(headers: &HeaderMap) -> Result<&str, Problem> {
-    match header(headers, "Authorization").ok().flatten().and_then(|text| text.split_once(' ')) {
-        Some((scheme, token)) if scheme.eq_ignore_ascii_case("bearer") => Ok(token.trim()),
-        _ => Err(Problem::new(
-            2200,
-            "api_token_missing",
-            "send an API token in the header `Authorization: Bearer TOKEN`",
-        )),
-    }
+    let advice = "send an API token in the header `Authorization: Bearer TOKEN`";
+    net::bearer_token(headers).ok_or_else(|| Problem::new(2200, "api_token_missing", advice))
 }
 
 pub(crate) fn idempotency_key(headers: &HeaderMap) -> Result<Option<&str>, Problem> {
