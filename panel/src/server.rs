@@ -182,20 +182,7 @@ async fn handle(
     let is_trusted = is_api || csrf::is_same_origin(&parts.method, &parts.headers);
     let form = match parts.method == axum::http::Method::POST && is_trusted {
         true if is_api => read_raw_body(body).await,
-        true => match route.and_then(|route| file_upload::boundary(route.path, &parts.headers)) {
-            // only a user gets the room for a file
-            Some(boundary) if !has_session(&panel, &parts.headers).await => {
-                Some(file_upload::read(boundary, body, FORM_BYTES_MAX).await.unwrap_or_default())
-            }
-            Some(boundary) => file_upload::read(boundary, body, file_upload::BYTES_MAX).await,
-            None if route.is_some_and(|route| BULK_ROUTES.contains(&route.path)) => {
-                match has_session(&panel, &parts.headers).await {
-                    true => read_form(&parts, body, crate::review::bulk_preview::BULK_BYTES_MAX).await,
-                    false => Some(read_form(&parts, body, FORM_BYTES_MAX).await.unwrap_or_default()),
-                }
-            }
-            None => read_form(&parts, body, FORM_BYTES_MAX).await,
-        },
+        true => read_form(&panel, route, &parts, body).await,
         false => Some(Params::default()),
     };
     let Some(form) = form.or_else(|| file_upload::without_file(route?.path)) else {
@@ -269,13 +256,32 @@ async fn read_raw_body(body: Body) -> Option<Params> {
     Some(Params(vec![(String::new(), String::from_utf8(bytes.into()).ok()?)]))
 }
 
-async fn read_form(parts: &Parts, body: Body, bytes_max: usize) -> Option<Params> {
-    let mut request = Request::new(body);
-    *request.method_mut() = parts.method.clone();
-    *request.headers_mut() = parts.headers.clone();
-    *request.extensions_mut() = parts.extensions.clone();
+async fn read_form(panel: &PanelContext, route: Option<&Route>, parts: &Parts, body: Body) -> Option<Params> {
+    let path = route.map_or("", |route| route.path);
+    let is_upload = file_upload::is_upload(path, &parts.headers);
+    let route_bytes_max = if is_upload {
+        file_upload::BYTES_MAX
+    } else if BULK_ROUTES.contains(&path) {
+        crate::review::bulk_preview::BULK_BYTES_MAX
+    } else {
+        FORM_BYTES_MAX
+    };
+    // Only a user gets the room for a larger form.
+    let must_sign_in = route_bytes_max > FORM_BYTES_MAX && !has_session(panel, &parts.headers).await;
+    let bytes_max = if must_sign_in { FORM_BYTES_MAX } else { route_bytes_max };
+
+    let mut request = Request::from_parts(parts.clone(), body);
     DefaultBodyLimit::max(bytes_max).apply(&mut request);
-    Form::<Vec<(String, String)>>::from_request(request, &()).await.ok().map(|Form(fields)| Params(fields))
+    let form = if is_upload {
+        file_upload::read(request).await
+    } else {
+        let fields = Form::<Vec<(String, String)>>::from_request(request, &()).await;
+        fields.map(|Form(fields)| Params(fields)).map_err(|error| error.status())
+    };
+    match form {
+        Err(_) if must_sign_in => Some(Params::default()),
+        other => other.ok(),
+    }
 }
 
 /// # Errors

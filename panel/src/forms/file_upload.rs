@@ -2,11 +2,10 @@
 
 use crate::request_context::Params;
 use axum::{
-    body::Body,
-    http::{HeaderMap, header},
+    extract::{FromRequest, Multipart, Request},
+    http::{HeaderMap, StatusCode, header},
 };
 use base64::{Engine, engine::general_purpose::STANDARD};
-use memchr::memmem;
 
 /// The routes that take a file.
 const ROUTES: &[&str] = &[
@@ -25,39 +24,34 @@ const FIELDS_MAX: usize = 256;
 /// The hidden field in which a second form sends an uploaded file again.
 pub const RESENT: &str = "resent-file";
 
-/// The boundary between the parts, if this request has a file and its route takes one.
-pub fn boundary<'h>(path: &str, headers: &'h HeaderMap) -> Option<&'h str> {
-    let media_type = headers.get(header::CONTENT_TYPE)?.to_str().ok().filter(|_| ROUTES.contains(&path))?;
-    let (_, rest) = media_type.strip_prefix("multipart/form-data")?.split_once("boundary=")?;
-    Some(rest.split(';').next()?.trim().trim_matches('"'))
+/// Whether this request has a file, and its route takes one.
+pub fn is_upload(path: &str, headers: &HeaderMap) -> bool {
+    let media_type = headers.get(header::CONTENT_TYPE);
+    ROUTES.contains(&path) && media_type.is_some_and(|it| it.as_bytes().starts_with(b"multipart/form-data"))
 }
 
-/// `None`: it is malformed or too long.
-pub async fn read(boundary: &str, body: Body, bytes_max: usize) -> Option<Params> {
-    parse(boundary, &axum::body::to_bytes(body, bytes_max).await.ok()?)
-}
-
-fn parse(boundary: &str, body: &[u8]) -> Option<Params> {
-    let delimiter = format!("\r\n--{boundary}");
-    let mut rest = body.strip_prefix(&delimiter.as_bytes()[2..])?;
+/// # Errors
+/// The form is malformed, or longer than the request's limit.
+pub async fn read(request: Request) -> Result<Params, StatusCode> {
+    let mut parts = Multipart::from_request(request, &()).await.map_err(|error| error.status())?;
     let mut fields = Vec::new();
-    while !rest.starts_with(b"--") {
-        let (part, after) =
-            rest.split_at(memmem::find(rest, delimiter.as_bytes()).filter(|_| fields.len() < FIELDS_MAX)?);
-        let (head, content) = part.split_at(memmem::find(part, b"\r\n\r\n")? + 4);
-        let head = String::from_utf8_lossy(head);
-        let (name, more) = head.split_once("; name=\"")?.1.split_once('"')?;
-        let value = if let Some((_, quoted)) = more.split_once("filename=") {
-            let file_name = quoted.split('"').nth(1).unwrap_or_default();
-            fields.push((name_field(name), file_name.replace("%22", "\"")));
+    while let Some(part) = parts.next_field().await.map_err(|error| error.status())? {
+        if fields.len() >= FIELDS_MAX {
+            return Err(StatusCode::BAD_REQUEST);
+        }
+        let name = part.name().ok_or(StatusCode::BAD_REQUEST)?.to_owned();
+        // Browsers send a quotation mark in this form.
+        let file_name = part.file_name().map(|text| text.replace("%22", "\""));
+        let content = part.bytes().await.map_err(|error| error.status())?;
+        let value = if let Some(file_name) = file_name {
+            fields.push((name_field(&name), file_name));
             STANDARD.encode(content)
         } else {
-            String::from_utf8(content.into()).ok()?
+            String::from_utf8(content.into()).map_err(|_| StatusCode::BAD_REQUEST)?
         };
-        fields.push((name.to_owned(), value));
-        rest = &after[delimiter.len()..];
+        fields.push((name, value));
     }
-    Some(Params(fields))
+    Ok(Params(fields))
 }
 
 /// What stands in for a form that is too large to read, if its page can say so without the other fields.
@@ -87,16 +81,24 @@ pub fn content(form: &Params, name: &str) -> Option<Vec<u8>> {
 mod tests {
     use super::*;
 
-    #[test]
-    fn reads_fields_and_files_and_refuses_every_truncation() {
+    async fn parse(body: &'static [u8]) -> Result<Params, StatusCode> {
+        let request =
+            axum::http::Request::post("/").header("content-type", "multipart/form-data; boundary=b");
+        read(request.body(axum::body::Body::from(body)).unwrap()).await
+    }
+
+    #[tokio::test]
+    async fn reads_fields_and_files_and_refuses_every_truncation() {
         let body = b"--b\r\nContent-Disposition: form-data; name=\"file\"; filename=\"a.csv\"\r\n\r\n\xff\r\n\r\n--a\r\n\
             --b\r\nContent-Disposition: form-data; name=\"currency\"\r\n\r\nEUR\r\n--b--";
-        let form = parse("b", body).unwrap();
+        let form = parse(body).await.unwrap();
         assert_eq!(
             (content(&form, "file").unwrap().as_slice(), form.get("currency")),
             (b"\xff\r\n\r\n--a".as_slice(), "EUR")
         );
         assert_eq!(file_name(&form, "file"), "a.csv");
-        assert!((0..body.len()).all(|end| parse("b", &body[..end]).is_none()));
+        for end in 0..body.len() {
+            assert!(parse(&body[..end]).await.is_err(), "{end}");
+        }
     }
 }
