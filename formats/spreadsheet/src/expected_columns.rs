@@ -39,6 +39,7 @@ pub struct TableLayout {
     pub(crate) has_nulls: bool,
     pub(crate) has_short_rows: bool,
     pub(crate) last_takes_rest: bool,
+    pub(crate) has_money: bool,
     pub(crate) sheet: Option<String>,
     pub(crate) workbook_bytes_max: Option<u64>,
     /// Names that no column may have, with the reason.
@@ -85,6 +86,11 @@ impl TableLayout {
     /// If the layout's last column is also the file's last, its values need no quotes around separators.
     pub fn last_takes_rest(self) -> TableLayout {
         TableLayout { last_takes_rest: true, ..self }
+    }
+
+    /// Each row moves money. Merged cells then count only for their first row, so that no amount counts twice.
+    pub fn money(self) -> TableLayout {
+        TableLayout { has_money: true, ..self }
     }
 
     /// The sheet to read if a workbook has one of this name.

@@ -19,7 +19,9 @@ mod input_source;
 mod line_reader;
 mod parse_dates;
 mod reader;
+mod sheet_cells;
 mod split_csv_cells;
+mod swapped_dates;
 mod xlsx_to_csv;
 
 pub use amount_parser::{ParseAmountError, parse_amount};

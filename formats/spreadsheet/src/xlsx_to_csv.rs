@@ -1,32 +1,25 @@
 //! Turns a sheet of an Excel workbook (.xlsx) into CSV, so that one reader serves both.
 
 use crate::{
-    Error, FileKind, NoticeEffect, TableLayout, TableNotice, TableSource, WORKBOOK_BYTES_MAX,
-    detect_header::{self, COLUMNS_MAX},
+    Error, FileKind, NoticeEffect, TableLayout, TableNotice, TableSource, WORKBOOK_BYTES_MAX, detect_header,
     error::{listed, quoted},
     input_source::not_a_table,
     line_reader::Lines,
     same_word,
+    sheet_cells::{as_csv, damaged},
 };
-use calamine::{DataRef, Reader, SheetType, SheetVisible, Xlsx};
+use calamine::{Reader, SheetType, SheetVisible, Xlsx};
 use std::{
-    fmt::Display,
-    io::{self, Read, Seek, SeekFrom},
+    io::{self, Read, Seek, SeekFrom, Write},
     panic::{AssertUnwindSafe, catch_unwind},
 };
 use zip::ZipArchive;
 
-/// Excel's own limit.
-const ROWS_MAX: u32 = 1 << 20;
 /// How many times larger than its file a workbook can be unpacked, unless it stays within [`SMALL_WORKBOOK_BYTES`].
 const PACKING_RATIO_MAX: u64 = 100;
 const SMALL_WORKBOOK_BYTES: u64 = 2 << 20;
 /// Sheets can name the same part, which is then unpacked for each. All together may cost this many times the limit.
 const REREADS_MAX: u64 = 16;
-
-fn damaged(cause: impl Display) -> Error {
-    Error::in_file(format!("the workbook can't be read ({cause}): save it again, or as \"CSV UTF-8\""))
-}
 
 fn too_large(bytes_max: u64) -> Error {
     let (limit, unit) = if bytes_max >> 20 > 0 { (bytes_max >> 20, "MiB") } else { (bytes_max >> 10, "KiB") };
@@ -38,30 +31,59 @@ pub(crate) fn read(
     source: TableSource<'_>,
     layout: &TableLayout,
 ) -> Result<(String, Vec<TableNotice>), Error> {
-    choose(checked_sheets(source, layout.workbook_bytes_max.unwrap_or(WORKBOOK_BYTES_MAX))?, layout)
+    choose(checked_sheets(source, layout)?, layout)
 }
 
 /// The names of a workbook's sheets that have values.
 pub fn sheet_names(source: TableSource<'_>) -> Result<Vec<String>, Error> {
-    Ok(checked_sheets(source, WORKBOOK_BYTES_MAX)?.into_iter().map(|sheet| sheet.name).collect())
+    Ok(checked_sheets(source, &TableLayout::default())?.into_iter().map(|sheet| sheet.name).collect())
 }
 
-fn checked_sheets(mut source: TableSource<'_>, bytes_max: u64) -> Result<Vec<Sheet>, Error> {
-    let size = check_archive(&mut source.0, bytes_max)?;
+fn checked_sheets(mut source: TableSource<'_>, layout: &TableLayout) -> Result<Vec<Sheet>, Error> {
+    let size = check_archive(&mut source.0, layout.workbook_bytes_max.unwrap_or(WORKBOOK_BYTES_MAX))?;
     source.0.rewind()?;
     // calamine indexes and calculates with numbers from the file
-    catch_unwind(AssertUnwindSafe(|| sheets(source, size))).map_err(|_| damaged("it is damaged"))?
+    catch_unwind(AssertUnwindSafe(|| sheets(source, size, layout))).map_err(|_| damaged("it is damaged"))?
 }
 
 #[derive(Clone, Copy)]
-struct UnpackedSize {
+struct Unpacked {
     /// The limit for this workbook, which depends on the size of its file.
     bytes_max: u64,
     largest_part: u64,
+    has_merges: bool,
+}
+
+/// Searches the bytes that it gets for the element of a merge. Reading a sheet's merges means parsing all of it again.
+#[derive(Default)]
+struct MergeSearch {
+    matched: usize,
+}
+
+impl MergeSearch {
+    const ELEMENT: &[u8] = b"mergeCell";
+
+    fn is_found(&self) -> bool {
+        self.matched == MergeSearch::ELEMENT.len()
+    }
+}
+
+impl Write for MergeSearch {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        for byte in bytes {
+            let Some(expected) = MergeSearch::ELEMENT.get(self.matched) else { break };
+            self.matched = if byte == expected { self.matched + 1 } else { 0 };
+        }
+        Ok(bytes.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
 }
 
 /// Unpacks the archive once without keeping it, since the sizes that it declares can be wrong.
-fn check_archive(mut input: impl Read + Seek, bytes_max: u64) -> Result<UnpackedSize, Error> {
+fn check_archive(mut input: impl Read + Seek, bytes_max: u64) -> Result<Unpacked, Error> {
     let packed = input.seek(SeekFrom::End(0))?;
     input.rewind()?;
     let mut archive = ZipArchive::new(input).map_err(damaged)?;
@@ -75,23 +97,26 @@ fn check_archive(mut input: impl Read + Seek, bytes_max: u64) -> Result<Unpacked
     let bytes_max = bytes_max.min(packed.saturating_mul(PACKING_RATIO_MAX).max(SMALL_WORKBOOK_BYTES));
     let mut left = bytes_max;
     let mut largest_part = 0;
+    let mut merges = MergeSearch::default();
     for index in 0..archive.len() {
         let mut part = archive.by_index(index).map_err(damaged)?.take(left + 1);
-        let bytes = io::copy(&mut part, &mut io::sink()).map_err(damaged)?;
+        let bytes = io::copy(&mut part, &mut merges).map_err(damaged)?;
         left = left.checked_sub(bytes).ok_or_else(|| too_large(bytes_max))?;
         largest_part = bytes.max(largest_part);
     }
-    Ok(UnpackedSize { bytes_max, largest_part })
+    Ok(Unpacked { bytes_max, largest_part, has_merges: merges.is_found() })
 }
 
+#[derive(Default)]
 struct Sheet {
     name: String,
     is_visible: bool,
     text: String,
+    notices: Vec<TableNotice>,
 }
 
 /// The sheets that have values.
-fn sheets(source: TableSource<'_>, size: UnpackedSize) -> Result<Vec<Sheet>, Error> {
+fn sheets(source: TableSource<'_>, size: Unpacked, layout: &TableLayout) -> Result<Vec<Sheet>, Error> {
     let mut workbook = Xlsx::new(source.0).map_err(damaged)?;
     let listed = workbook.sheets_metadata().to_vec();
     if listed.len() as u64 * size.largest_part > REREADS_MAX * size.bytes_max {
@@ -102,86 +127,37 @@ fn sheets(source: TableSource<'_>, size: UnpackedSize) -> Result<Vec<Sheet>, Err
 
     let mut sheets = Vec::new();
     let mut left = size.bytes_max as usize;
-    for sheet in listed {
-        if sheet.typ == SheetType::WorkSheet {
-            let text = as_csv(&mut workbook, &sheet.name, left)?.ok_or_else(|| too_large(size.bytes_max))?;
-            left = left.saturating_sub(text.len());
-            sheets.push(Sheet { name: sheet.name, is_visible: sheet.visible == SheetVisible::Visible, text });
+    for sheet in listed.into_iter().filter(|sheet| sheet.typ == SheetType::WorkSheet) {
+        let mut merges = Vec::new();
+        if size.has_merges {
+            merges = workbook.merge_cells_by_sheet_name(&sheet.name).map_err(damaged)?;
+            merges.retain(|merge| merge.end.0 > merge.start.0);
         }
+        let filled: &[_] = if layout.has_money { &[] } else { merges.as_slice() };
+        let rows = if layout.has_money { "only for their first row" } else { "for each of their rows" };
+        let reading = format!("the value of merged cells counts {rows}");
+
+        let (text, mut notices) =
+            as_csv(&mut workbook, &sheet.name, filled, left)?.ok_or_else(|| too_large(size.bytes_max))?;
+        let first_merge = merges.iter().map(|merge| u64::from(merge.start.0) + 1).min();
+        notices.extend(first_merge.map(|line| TableNotice::at(line, NoticeEffect::Assumed, reading)));
+        left = left.saturating_sub(text.len());
+        sheets.push(Sheet {
+            name: sheet.name,
+            is_visible: sheet.visible == SheetVisible::Visible,
+            text,
+            notices,
+        });
     }
     sheets.retain(|sheet| !sheet.text.is_empty());
     Ok(sheets)
 }
 
-/// A row ends with its last value. `None`: the text is longer than `bytes_max`.
-fn as_csv(
-    workbook: &mut Xlsx<impl Read + Seek>,
-    name: &str,
-    bytes_max: usize,
-) -> Result<Option<String>, Error> {
-    let mut cells = workbook.worksheet_cells_reader(name).map_err(damaged)?;
-    let mut text = String::new();
-    let mut last = None;
-    while let Some(cell) = cells.next_cell().map_err(damaged)? {
-        let (row, column) = cell.get_position();
-        let value = as_text(cell.get_value());
-        if value.is_empty() {
-            continue;
-        }
-
-        if row >= ROWS_MAX || last.is_some_and(|last| last >= (row, column)) {
-            return Err(damaged("its cells are out of order"));
-        }
-        if column as usize >= COLUMNS_MAX {
-            let message =
-                format!("the sheet {} has more than {COLUMNS_MAX} columns: remove some", quoted(name));
-            return Err(Error::fatal(u64::from(row) + 1, message));
-        }
-
-        let (last_row, last_column) = last.unwrap_or((0, 0));
-        text += &"\n".repeat((row - last_row) as usize);
-        let skipped = if row == last_row { column - last_column } else { column };
-        text += &",".repeat(skipped as usize);
-        // in quotes, a cell is never joined with its neighbour
-        text += &format!("\"{}\"", value.replace('"', "\"\""));
-        if text.len() > bytes_max {
-            return Ok(None);
-        }
-        last = Some((row, column));
-    }
-    Ok(Some(text))
-}
-
-fn as_text(value: &DataRef<'_>) -> String {
-    // Excel keeps 15 digits, and what follows them is the noise of binary fractions
-    let number = |value: f64| format!("{value:.14e}").parse().unwrap_or(value).to_string();
-    match value {
-        DataRef::Empty => String::new(),
-        DataRef::Int(value) => value.to_string(),
-        DataRef::Float(value) if value.abs() >= 1e15 => format!("{value:E}").replace('E', "E+"),
-        DataRef::Float(value) => number(*value),
-        DataRef::Bool(value) => value.to_string(),
-        DataRef::SharedString(text) => (*text).to_owned(),
-        DataRef::String(text) | DataRef::DateTimeIso(text) | DataRef::DurationIso(text) => text.clone(),
-        DataRef::Error(error) => error.to_string(),
-        // from 1900 to 9999
-        DataRef::DateTime(time) if time.is_datetime() && (1.0..2_958_466.0).contains(&time.as_f64()) => {
-            let (year, month, day, hour, minute, second, milli) = time.to_ymd_hms_milli();
-            let date = format!("{year:04}-{month:02}-{day:02}");
-            match (hour, minute, second, milli) {
-                (0, 0, 0, 0) => date,
-                (.., 0) => format!("{date} {hour:02}:{minute:02}:{second:02}"),
-                _ => format!("{date} {hour:02}:{minute:02}:{second:02}.{milli:03}"),
-            }
-        }
-        DataRef::DateTime(time) => number(time.as_f64()),
-    }
-}
-
 /// The sheet with the layout's name, or else the only visible one with its header, or else the only visible one.
 fn choose(mut sheets: Vec<Sheet>, layout: &TableLayout) -> Result<(String, Vec<TableNotice>), Error> {
     if sheets.len() <= 1 {
-        return Ok((sheets.pop().map(|sheet| sheet.text).unwrap_or_default(), Vec::new()));
+        let sheet = sheets.pop().unwrap_or_default();
+        return Ok((sheet.text, sheet.notices));
     }
 
     let is_named = |sheet: &Sheet| layout.sheet.as_ref().is_some_and(|name| same_word(name, &sheet.name));
@@ -203,7 +179,8 @@ fn choose(mut sheets: Vec<Sheet>, layout: &TableLayout) -> Result<(String, Vec<T
         return Err(Error::in_file(format!("the workbook has the sheets {}: {remedy}", names(&sheets))));
     };
 
-    let sheet = sheets.remove(at);
+    let mut sheet = sheets.remove(at);
     let message = format!("read the sheet {}, and ignored {}", quoted(&sheet.name), names(&sheets));
-    Ok((sheet.text, vec![TableNotice { line: None, effect: NoticeEffect::Assumed, subject: message }]))
+    sheet.notices.insert(0, TableNotice { line: None, effect: NoticeEffect::Assumed, subject: message });
+    Ok((sheet.text, sheet.notices))
 }

@@ -1,6 +1,6 @@
 //! Excel workbooks. XlsxWriter wrote `payments.xlsx`, and openpyxl wrote the others.
 
-use crate::{check, loose, strict};
+use crate::{COLUMNS, check, loose, strict};
 use spreadsheet::{ColumnSpec, TableLayout, TableReader, TableSource};
 use std::io::{Cursor, Read, Write};
 use zip::{ZipArchive, ZipWriter, write::SimpleFileOptions};
@@ -86,4 +86,64 @@ fn a_small_file_never_becomes_a_large_workbook() {
     check(padded(3 << 20, 1), &loose(), &["! unpacked, the workbook is larger than 2 MiB"]);
     check(padded(1 << 20, 40), &loose(), &["! the workbook has too many sheets"]);
     check(PREMIUM, &loose().workbook_limit(8 << 10), &["! unpacked, the workbook is larger than 8 KiB"]);
+}
+
+/// A workbook with the usual header above these rows. A cell is text, or `STYLE=NUMBER`, with 1 for a date and 2 for `format`.
+fn sheet_of(rows: &[[&str; 3]], format: &str, merges: &[&str]) -> Vec<u8> {
+    let cell = |cell: &str| match cell.split_once('=') {
+        Some((style, number)) => format!("<c s='{style}'><v>{number}</v></c>"),
+        None => format!("<c t='inlineStr'><is><t>{cell}</t></is></c>"),
+    };
+    let row = |cells: &[&str; 3]| format!("<row>{}</row>", cells.map(cell).concat());
+    let rows = row(&COLUMNS) + &Vec::from_iter(rows.iter().map(row)).concat();
+    let merges = Vec::from_iter(merges.iter().map(|cells| format!("<mergeCell ref='{cells}'/>"))).concat();
+    edited(|name, text| {
+        Some(match name {
+            "xl/worksheets/sheet1.xml" => {
+                format!(
+                    "<worksheet><sheetData>{rows}</sheetData><mergeCells>{merges}</mergeCells></worksheet>"
+                )
+            }
+            "xl/styles.xml" => format!(
+                "<styleSheet><numFmts><numFmt numFmtId='164' formatCode='{format}'/></numFmts><cellXfs>\
+                 <xf numFmtId='0'/><xf numFmtId='14'/><xf numFmtId='164'/></cellXfs></styleSheet>"
+            ),
+            _ => text,
+        })
+    })
+}
+
+#[test]
+fn merged_cells_count_for_each_row_unless_it_moves_money() {
+    let rows = [["a", "gold", "old"], ["b", "", ""], ["", "", ""], ["c", "hidden", "new"], ["d", "", ""]];
+    let file = sheet_of(&rows, "0", &["B2:B5", "C2:C3", "A6:C6"]);
+    let notice = "? line 2: the value of merged cells counts";
+    check(&file, &strict(), &["2 a|gold|old", "3 b|gold|old", "5 c|gold|new", "6 d||", notice]);
+    check(&file, &strict().money(), &["2 a|gold|old", "3 b||", "5 c|hidden|new", "6 d||", notice]);
+}
+
+#[test]
+fn a_format_of_zeros_pads_whole_numbers() {
+    for (format, number, shown) in [
+        ("00000", "2=2035", "02035"),
+        ("00000", "2=1234567", "1234567"),
+        ("00\\-000", "2=950", "00-950"),
+        ("[$-409]00000;@", "2=7", "00007"),
+        ("00000", "2=12.5", "12.5"),
+        ("0.00", "2=12", "12"),
+    ] {
+        check(sheet_of(&[["a", "b", number]], format, &[]), &strict(), &[&format!("2 a|b|{shown}")]);
+    }
+}
+
+#[test]
+fn dates_that_excel_may_have_swapped_get_a_warning() {
+    let rows = [["a", "25/04/2030", "25/04/2030"], ["b", "1=47546", "1=47546"], ["c", "1=47546", "1=47598"]];
+    let expected = [
+        "2 a|25/04/2030|25/04/2030",
+        "3 b|2030-03-04|2030-03-04",
+        "4 c|2030-03-04|2030-04-25",
+        "? line 3: Excel may have swapped day and month in column 2",
+    ];
+    check(sheet_of(&rows, "0", &[]), &strict(), &expected);
 }

@@ -60,6 +60,7 @@ enum RowError {
 fn layout(last: &[ColumnSpec]) -> TableLayout {
     let reason = "can change what an amount means: remove it, and write a debit as a negative amount";
     label_list_columns::layout([&[REGISTRAR, AMOUNT, CURRENCY], last].concat())
+        .money()
         .refuse_columns(DIRECTIONS, reason)
 }
 

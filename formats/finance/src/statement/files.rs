@@ -90,7 +90,7 @@ impl StatementFiles {
             "datum",
             "buchungstag",
         ])]);
-        let layout = layout.ignore_unknown_columns().workbook_limit(workbook_bytes_max);
+        let layout = layout.ignore_unknown_columns().money().workbook_limit(workbook_bytes_max);
         let as_table = || spreadsheet::to_text(bytes, &layout);
         let western = WINDOWS_1252.decode(bytes).0;
 
