@@ -35,7 +35,7 @@ pub use input_source::{TableSource, decode, to_text};
 pub use parse_dates::{ParseTimeError, parse_time};
 pub use reader::{TableReader, TableRow};
 pub use split_csv_cells::{CsvRecord, CsvRecords, split_line};
-pub use xlsx_to_csv::sheet_names;
+pub use xlsx_to_csv::{SheetSummary, list_sheets};
 
 /// The size of the longest row.
 pub const ROW_BYTES_MAX: usize = 1 << 20;

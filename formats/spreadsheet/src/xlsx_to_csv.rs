@@ -34,9 +34,26 @@ pub(crate) fn read(
     choose(checked_sheets(source, layout)?, layout)
 }
 
-/// The names of a workbook's sheets that have values.
-pub fn sheet_names(source: TableSource<'_>) -> Result<Vec<String>, Error> {
-    Ok(checked_sheets(source, &TableLayout::default())?.into_iter().map(|sheet| sheet.name).collect())
+/// A sheet that has values.
+#[derive(Clone, Debug)]
+pub struct SheetSummary {
+    pub name: String,
+    /// It has sentences, and no cell that can be a domain, a host or an email address.
+    pub is_notes: bool,
+}
+
+pub fn list_sheets(source: TableSource<'_>) -> Result<Vec<SheetSummary>, Error> {
+    let summary = |sheet: Sheet| {
+        let values = || sheet.text.split('"').skip(1).step_by(2).map(str::trim);
+        let is_name = |value: &str| {
+            !value.contains(' ')
+                && value.trim_end_matches('.').contains('.')
+                && value.contains(char::is_alphabetic)
+        };
+        let is_notes = !values().any(is_name) && values().any(|value| value.contains(' '));
+        SheetSummary { name: sheet.name, is_notes }
+    };
+    Ok(checked_sheets(source, &TableLayout::default())?.into_iter().map(summary).collect())
 }
 
 fn checked_sheets(mut source: TableSource<'_>, layout: &TableLayout) -> Result<Vec<Sheet>, Error> {

@@ -14,7 +14,7 @@ use crate::{
     read_any_format::ParsedRecord,
     source_report::{Diagnostics, sanitize},
 };
-use spreadsheet::{FileKind, same_word};
+use spreadsheet::{FileKind, SheetSummary, same_word};
 use std::{
     collections::HashMap,
     fs::File,
@@ -64,7 +64,7 @@ impl TableFile {
 pub(crate) struct TableSet {
     tables: Vec<TableFile>,
     /// Sheets with values that are none of the tables.
-    unread: Vec<(PathBuf, String)>,
+    unread: Vec<(PathBuf, SheetSummary)>,
     defaults: SourceDefaults,
     /// How to read the domains, if their table is a flat sheet.
     flat: Option<FlatSheet>,
@@ -85,14 +85,18 @@ impl TableSet {
         found.with_domains().ok_or_else(|| list_input_files::without_domains(path, entries))
     }
 
-    /// A workbook without a sheet `domains` is a flat sheet, if it has only one.
+    /// A workbook without a sheet `domains` is a flat sheet, if only one of its sheets can be that.
     pub fn from_workbook(path: &Path) -> Result<TableSet, SourceError> {
         let mut found = TableSet::default();
         found.add_workbook(path)?;
-        if found.tables.is_empty()
-            && let [sheet] = &sheet_names(path)?[..]
-        {
-            return TableSet::from_flat_sheet(path, Some(sheet.clone()));
+        if found.tables.is_empty() {
+            let mut sheets = list_sheets(path)?;
+            if let Some(name) = only_flat_sheet(path, &sheets) {
+                sheets.retain(|sheet| sheet.name != name);
+                let mut flat = TableSet::from_flat_sheet(path, Some(name))?;
+                flat.unread.extend(sheets.into_iter().map(|sheet| (path.to_owned(), sheet)));
+                return Ok(flat);
+            }
         }
         let message =
             "this workbook has no sheet \"domains\": rename the sheet, or name the folder with all tables";
@@ -169,12 +173,15 @@ impl TableSet {
 
     /// The names of its sheets tell what they hold. The file's name tells it for the only sheet with a fitting header.
     fn add_workbook(&mut self, path: &Path) -> Result<(), SourceError> {
-        let sheets = sheet_names(path)?;
-        let table =
-            |kind, sheet: &String| TableFile { kind, path: path.to_owned(), sheet: Some(sheet.clone()) };
+        let sheets = list_sheets(path)?;
+        let table = |kind, sheet: &SheetSummary| TableFile {
+            kind,
+            path: path.to_owned(),
+            sheet: Some(sheet.name.clone()),
+        };
         let mut tables: Vec<_> =
-            sheets.iter().filter_map(|sheet| Some(table(kind_of(sheet)?, sheet))).collect();
-        let mut others: Vec<_> = sheets.into_iter().filter(|sheet| kind_of(sheet).is_none()).collect();
+            sheets.iter().filter_map(|sheet| Some(table(kind_of(&sheet.name)?, sheet))).collect();
+        let mut others: Vec<_> = sheets.into_iter().filter(|sheet| kind_of(&sheet.name).is_none()).collect();
         let of_file = kind_of_file(path).filter(|kind| tables.iter().all(|table| table.kind != *kind));
         if let Some(kind) = of_file.filter(|_| !others.is_empty()) {
             let is_readable = |at: &usize| others.len() == 1 || is_table(&table(kind, &others[*at]));
@@ -202,11 +209,16 @@ impl TableSet {
         visit: &mut dyn FnMut(ParsedRecord) -> Result<(), E>,
     ) -> Result<(), E> {
         for (path, sheet) in &self.unread {
-            let message = format!(
-                "the sheet {:?}, which the import doesn't know: rename or remove it",
-                sanitize(sheet)
-            );
-            log.lost(&FileLocation { file: display_name(path), line: 0 }, message);
+            let location = FileLocation { file: display_name(path), line: 0 };
+            let name = sanitize(&sheet.name);
+            if sheet.is_notes {
+                log.ignored(&location, format!("the sheet {name:?}, which has only notes"));
+            } else {
+                log.lost(
+                    &location,
+                    format!("the sheet {name:?}, which the import doesn't know: rename or remove it"),
+                );
+            }
         }
         let is_old_export =
             self.tables.iter().any(|table| table.kind == RecordKind::Domain && table.is_old_export());
@@ -234,9 +246,28 @@ impl TableSet {
     }
 }
 
-fn sheet_names(path: &Path) -> Result<Vec<String>, SourceError> {
-    let sheets = spreadsheet::TableSource::path(path).and_then(spreadsheet::sheet_names);
+fn list_sheets(path: &Path) -> Result<Vec<SheetSummary>, SourceError> {
+    let sheets = spreadsheet::TableSource::path(path).and_then(spreadsheet::list_sheets);
     sheets.map_err(|error| SourceError::from_table(&display_name(path), error))
+}
+
+/// The name of the only sheet, or of the only one besides notes, or of the only one with a column for domains.
+fn only_flat_sheet(path: &Path, sheets: &[SheetSummary]) -> Option<String> {
+    let has_header = |sheet: &&SheetSummary| {
+        let table =
+            TableFile { kind: RecordKind::Domain, path: path.to_owned(), sheet: Some(sheet.name.clone()) };
+        read::open(&table, FlatSheet::all_columns(), true)
+            .is_ok_and(|reader| reader.has("domain") || reader.has("name"))
+    };
+    let mut fitting = Vec::from_iter(sheets);
+    if fitting.len() > 1 {
+        fitting.retain(|sheet| !sheet.is_notes);
+    }
+    if fitting.len() > 1 {
+        fitting.retain(has_header);
+    }
+    let [sheet] = fitting[..] else { return None };
+    Some(sheet.name.clone())
 }
 
 fn has_other_tables_beside(path: &Path) -> bool {

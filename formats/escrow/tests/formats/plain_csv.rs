@@ -286,7 +286,10 @@ fn tables_can_be_workbooks_or_their_sheets() {
     ]);
     let apart = read(&files);
     assert_eq!(apart.objects, clean);
-    apart.assert_notices(&["!ignored: the sheet \"Notes\"", "ignored: 1 line above the header"]);
+    apart.assert_notices(&[
+        "ignored: the sheet \"Notes\", which has only notes",
+        "ignored: 1 line above the header",
+    ]);
     let files = folder(&[("all.xlsx", workbook(&[("Domains", DOMAINS), ("Reserved names", reserved)]))]);
     for together in [read(&files), read(files.path().join("all.xlsx"))] {
         assert_eq!(together.objects, clean);
@@ -297,6 +300,12 @@ fn tables_can_be_workbooks_or_their_sheets() {
         read(flat.path().join("Our list.xlsx")).objects,
         read(folder(&[("domains.csv", DOMAINS)])).objects
     );
+    for (other, losses) in [("Checked in March.", 0), ("Ask about\nb.test", 1)] {
+        let files = folder(&[("Our list.xlsx", workbook(&[("Other", other), ("Register", DOMAINS)]))]);
+        let found = read(files.path().join("Our list.xlsx"));
+        assert_eq!(found.objects, read(flat.path().join("Our list.xlsx")).objects);
+        assert_eq!(found.audit.losses().count(), losses, "{other}");
+    }
     let twice = workbook(&[("2025", DOMAINS), ("2026", DOMAINS)]);
     assert_refused(folder(&[("domains.xlsx", twice)]), "name the one to read \"domains\"");
 }
