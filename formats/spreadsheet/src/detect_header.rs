@@ -74,6 +74,15 @@ pub(crate) fn find(
             without_header(&sample, &separators, layout)
         }
         None => {
+            let is_too_wide = |line: &Line| {
+                let mut splits = separators.iter().filter_map(|separator| split_line(&line.text, *separator));
+                splits.any(|cells| cells.len() > COLUMNS_MAX)
+            };
+            if let Some(line) = sample.iter().find(|line| is_too_wide(line)) {
+                let message = format!("the table has more than {COLUMNS_MAX} columns: remove some");
+                return Err(Error::fatal(line.number, message));
+            }
+
             let needed = layout.columns.iter().filter(|column| column.is_required || layout.required() == 0);
             let needed = listed(needed.map(|column| column.name).collect::<Vec<_>>().into_iter());
             let message =

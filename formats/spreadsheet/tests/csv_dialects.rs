@@ -183,3 +183,9 @@ fn a_cell_does_not_make_a_table_a_tar_archive() {
     assert_eq!(kind("domains.csv\0"), Some(spreadsheet::FileKind::Tar));
     assert_eq!(kind("name,note\na.test,"), None);
 }
+
+#[test]
+fn a_header_with_too_many_columns_is_not_called_missing() {
+    let header = format!("label,class{}\n", ",x".repeat(999));
+    check(header, &strict(), &["! line 1: the table has more than 1000 columns"]);
+}
