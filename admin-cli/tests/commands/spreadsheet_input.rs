@@ -4,6 +4,7 @@ use crate::{
     run_cli::{RunOutput, run_ok, run_on},
     support::Node,
 };
+use escrow::{ObjectRecord, RecordSource, SourceError};
 use std::fs;
 
 const POLICY: &str = r#"zone = "shop"
@@ -239,4 +240,66 @@ async fn exported_notes_are_no_formulas_and_come_back_unchanged() {
         "label,kind,note,escaped\na,operator,'=1+1,note\nb,operator,'=1+1,\nc,operator,\"'@SUM(1) \",note\n"
     );
     assert_ends(&run_on(&node, &["tld", "plan", "shop.toml"]).await, 0, &["there is nothing to apply"]);
+}
+
+/// The days on which the domains of an import expire. `rows` follow the columns of `header`.
+fn expiry_days(header: &str, rows: &str) -> Vec<String> {
+    let folder = tempfile::tempdir().unwrap();
+    fs::write(folder.path().join("domains.csv"), format!("{header}\n{rows}")).unwrap();
+    let mut days = Vec::new();
+    let source = RecordSource::open(folder.path()).unwrap();
+    let report = source.audit::<SourceError>(|found| {
+        if let ObjectRecord::Domain(domain) = found.object.unwrap() {
+            days.push(registry::Timestamp(domain.expiry.unwrap().0).date());
+        }
+        Ok(())
+    });
+    report.unwrap();
+    days
+}
+
+#[tokio::test]
+async fn a_column_of_dates_is_the_same_in_every_table() {
+    let node = with_account().await;
+    let expected = ["2026-12-03", "2026-12-28"];
+    let spellings = [
+        expected,
+        ["2026/12/3", "2026/12/28"],
+        ["03/12/2026", "28/12/2026"],
+        ["12/3/2026", "12/28/2026"],
+        ["03-12-2026", "28-12-2026"],
+        ["12-03-2026 1:30 PM", "12-28-2026 1:30 PM"],
+        ["03.12.2026", "28.12.2026"],
+        ["03.12.26", "28.12.26"],
+        ["03/12/26", "28/12/26"],
+        ["12/03/26", "12/28/26"],
+        ["03-Dec-26", "28-DEC-26"],
+        ["Dec 3, 2026", "28 December 2026"],
+    ];
+    for (number, [first, second]) in spellings.into_iter().enumerate() {
+        let rows = format!("a.test,alpha,\"{first}\",\nb.test,alpha,\"{second}\",\n");
+        assert_eq!(expiry_days("name,registrar,expiry,created", &rows), expected, "plain: {first}");
+        assert_eq!(
+            expiry_days("name,registrar_id,expiry_date,NameServer_1", &rows),
+            expected,
+            "CoCCA: {first}"
+        );
+
+        let table = format!("date,amount,currency,text\n\"{first}\",1.00,EUR,a\n\"{second}\",2.00,EUR,b\n");
+        let statement = finance::parse_statement(&table, &finance::StatementOptions::default()).unwrap();
+        assert_eq!(
+            Vec::from_iter(statement.lines.iter().map(|line| line.day.date())),
+            expected,
+            "bank: {first}"
+        );
+
+        let payments = format!(
+            "registrar,amount,currency,reference,day\nalpha,1,EUR,A{number},\"{first}\"\nalpha,2,EUR,B{number},\"{second}\"\n"
+        );
+        assert_ends(&with_file(&node, &[PAY, &["--force"]].concat(), payments).await, 0, &[]);
+        let booked =
+            run_ok(&node, &["billing", "statement", "alpha", "EUR", "--columns", "reference,booked"]).await;
+        let newest = format!("reference,booked\nB{number},2026-12-28\nA{number},2026-12-03\n");
+        assert!(booked.starts_with(&newest), "payments: {first}: {booked}");
+    }
 }

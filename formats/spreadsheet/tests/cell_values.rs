@@ -1,6 +1,6 @@
 //! Amounts and dates.
 
-use spreadsheet::{parse_amount, parse_time};
+use spreadsheet::{DateOrder, parse_amount, parse_table_time, parse_time};
 
 #[test]
 fn amounts_with_one_meaning_are_read() {
@@ -125,4 +125,19 @@ fn other_dates_are_refused() {
         let found = parse_time(text).map_err(|error| error.to_string());
         assert!(found.as_ref().is_err_and(|reason| reason.contains(cause)), "{text}: {found:?}");
     }
+}
+
+#[test]
+fn only_an_order_that_all_dates_fit_is_inferred() {
+    for (dates, expected) in [
+        (["03-04-2030", "25-04-2030", "31/31/2030"], Some(DateOrder::DayFirst)),
+        (["03/04/30", "04/25/30", "25-Apr-30"], Some(DateOrder::MonthFirst)),
+        (["03/04/2030", "25/04/2030", "04/25/2030"], None),
+        (["03/04/2030", "04/25/2030", "03.04.2030"], None),
+        (["27-04-03", "27-04-25", ""], None),
+    ] {
+        assert_eq!(DateOrder::infer(dates), expected, "{dates:?}");
+    }
+    assert_eq!(parse_table_time("25-Apr-98", None), parse_time("1998-04-25"));
+    assert!(parse_table_time("04/25/2030", Some(DateOrder::DayFirst)).is_err());
 }
