@@ -1,4 +1,5 @@
-//! Lists the files `lang/TAG/TOPIC.ftl`, so that a new one needs no line in the code.
+//! Lists the files `lang/TAG/TOPIC.ftl`, so that a new one needs no line in the code. The findings of `doctor` have theirs
+//! in `operations`.
 
 #![allow(clippy::disallowed_methods, reason = "the files of a build need no sync")]
 
@@ -6,8 +7,9 @@ use std::{env, fs, io, path::PathBuf};
 
 fn main() -> io::Result<()> {
     println!("cargo::rerun-if-changed=lang");
+    println!("cargo::rerun-if-changed=../operations/lang");
     let mut entries = Vec::new();
-    for language in fs::read_dir("lang")? {
+    for language in fs::read_dir("lang")?.chain(fs::read_dir("../operations/lang")?) {
         let language = language?;
         let tag = language.file_name().to_string_lossy().into_owned();
         for file in fs::read_dir(language.path())? {

@@ -140,8 +140,8 @@ pub struct Services {
     pub svtrids: Arc<SvTridGenerator>,
     /// Shares the processor between registrars, by their numbers. The panel, EPP and the registrars' API use the same.
     pub scheduler: FairScheduler<Option<u64>>,
-    /// The findings of `doctor` that every demonstration has: each status, and how the message begins. Empty elsewhere.
-    pub expected_findings: Vec<(crate::FindingStatus, String)>,
+    /// The findings of `doctor` that every demonstration has: each status, and a pattern of its message. Empty elsewhere.
+    pub expected_findings: Vec<(crate::FindingStatus, crate::FindingText)>,
     pub(crate) hasher: PasswordHasher,
     pub(crate) searches: SearchLimiter,
     pub(crate) contact_index: ContactIndex,

@@ -10,6 +10,7 @@ mod command_names;
 mod compared_tables;
 mod counted_work;
 mod doc_links;
+mod finding_texts;
 mod floors;
 mod layers;
 mod logged_commands;

@@ -6,79 +6,85 @@
 
 use super::{HISTORY_TLDS, REGISTRARS, setup, tld_names};
 use config::ClusterFile;
-use operations::FindingStatus::{self, Failure, Unknown, Warning};
+use operations::{
+    DATA_CHECK_RUNNING,
+    FindingStatus::{self, Failure, Unknown, Warning},
+    FindingText, text,
+};
+use registry::zone::ProblemKind;
 
-/// The status of each finding, and how its message begins.
-pub fn expected_findings(file: &ClusterFile) -> Vec<(FindingStatus, String)> {
+/// The status and the message of each finding. A variable that is left out can have any value.
+pub fn expected_findings(file: &ClusterFile) -> Vec<(FindingStatus, FindingText)> {
     [of_services(file), of_zones(&file.repository.name), of_registrars(), of_first_run(file)].concat()
 }
 
-fn of_services(file: &ClusterFile) -> Vec<(FindingStatus, String)> {
+fn of_services(file: &ClusterFile) -> Vec<(FindingStatus, FindingText)> {
     let mut all = vec![
-        (Warning, "RDAP has no public URL.".to_owned()),
-        (Warning, "No mail server is configured,".to_owned()),
-        (Unknown, "Some published addresses were not checked: cluster.toml has no resolver".to_owned()),
-        (Failure, "No backups are configured.".to_owned()),
-        (Failure, "The backups are on the same file system".to_owned()),
+        (Warning, text!("rdap-no-public-url")),
+        (Warning, text!("no-mail-server-configured")),
+        (Unknown, text!("some-published-addresses-were", value = text!("cluster-toml-no-resolver"))),
+        (Failure, text!("no-backups-configured")),
+        (Failure, text!("backups-on-same-file-system")),
     ];
     for id in file.nodes.keys() {
-        all.push((Failure, format!("The recovery key is on the machine of node {id},")));
-        all.push((Warning, format!("The certificate authority's key is on the machine of node {id}.")));
+        all.push((Failure, text!("recovery-key-on-machine", id)));
+        all.push((Warning, text!("certificate-authority-key-on", id)));
         // On a small machine. The figure assumes full caches, and a demonstration doesn't fill them.
         let needed_mib = file.memory_needed_mib(*id);
-        all.push((Warning, format!("Node {id} may take {needed_mib} MiB of memory,")));
+        all.push((Warning, text!("node-may-take-mib", node = id, needed_mib)));
         all.extend(["epp", "panel", "rdap"].map(|service| {
-            (Failure, format!("The {service} certificate of node {id} does not work: no trusted authority"))
+            let what = text!("certificate-node", service, id);
+            (Failure, text!("not-work", what, reason = text!("no-trusted-authority-issued")))
         }));
     }
     all
 }
 
-fn of_zones(repository: &str) -> Vec<(FindingStatus, String)> {
+fn of_zones(repository: &str) -> Vec<(FindingStatus, FindingText)> {
     let [test, example] = tld_names(repository);
-    let mut all = vec![(Unknown, format!("These zones were not checked: {example}, {test}."))];
+    let mut all = vec![(Unknown, text!("these-zones-were-not", value = format!("{example}, {test}")))];
     for zone in [test, example] {
-        all.push((Failure, format!("The zone {zone} is not published.")));
-        all.push((Warning, format!("No deposit has the domains of {zone}.")));
+        all.push((Failure, text!("zone-not-published", zone)));
+        all.push((Warning, text!("no-deposit-domains", zone)));
     }
 
     for zone in HISTORY_TLDS {
         all.extend([
-            (Warning, format!("No deposit has the domains of {zone}.")),
-            (Unknown, format!("Not all name servers of {zone} have reported a serial.")),
-            (Unknown, format!("{zone} was not checked: cluster.toml has no resolver")),
+            (Warning, text!("no-deposit-domains", zone)),
+            (Unknown, text!("not-all-name-servers", zone)),
+            (Unknown, text!("was-not-checked", what = zone, reason = text!("cluster-toml-no-resolver"))),
             // Until the job `dnssec-watch` has looked at the zone; afterwards; and with `--signed`.
-            (Unknown, format!("The signatures of {zone} have not been checked yet.")),
-            (Warning, format!("{zone} is not signed.")),
-            (Warning, format!("{zone}: the parent has no DS record, so resolvers don't validate the zone.")),
+            (Unknown, text!("signatures-not-been-checked", zone)),
+            (Warning, text!("not-signed", zone)),
+            (Warning, text!("zone-problems", zone, problems = ProblemKind::DsMissing.about(""))),
         ]);
     }
     all
 }
 
-fn of_registrars() -> Vec<(FindingStatus, String)> {
+fn of_registrars() -> Vec<(FindingStatus, FindingText)> {
     let mut all = Vec::new();
     for (handle, _) in REGISTRARS {
-        all.push((Failure, format!("{handle} has no account in EUR,")));
-        all.push((Warning, format!("{handle} has never logged in.")));
-        all.push((Warning, format!("Whoever has the EPP password of {handle} can log in")));
+        all.push((Failure, text!("no-account-cant-buy", handle, first = "EUR")));
+        all.push((Warning, text!("never-logged", handle)));
+        all.push((Warning, text!("whoever-has-epp-password", handle)));
     }
     for (handle, _) in setup::REGISTRARS {
-        all.push((Warning, format!("{handle} has unread poll messages,")));
-        all.push((Warning, format!("Whoever has the EPP password of {handle} can log in")));
+        all.push((Warning, text!("unread-poll-messages-oldest", handle)));
+        all.push((Warning, text!("whoever-has-epp-password", handle)));
     }
     all
 }
 
 /// On a slow machine, the checks that the first visit starts don't wait for these results.
-fn of_first_run(file: &ClusterFile) -> Vec<(FindingStatus, String)> {
+fn of_first_run(file: &ClusterFile) -> Vec<(FindingStatus, FindingText)> {
     let mut all = vec![
-        (Unknown, "This node is still reading the stored values.".to_owned()),
-        (Unknown, "No data check of the last week has a result: a check is running.".to_owned()),
+        (Unknown, text!("this-node-still-reading")),
+        (Unknown, text!("no-data-check-last", reason = DATA_CHECK_RUNNING)),
     ];
     for id in file.nodes.keys() {
-        all.push((Unknown, format!("Node {id} has not read the newest backup yet.")));
-        all.push((Unknown, format!("Node {id} has not read the archived log yet.")));
+        all.push((Unknown, text!("node-not-read-newest", id)));
+        all.push((Unknown, text!("node-not-read-archived", id)));
     }
     all
 }

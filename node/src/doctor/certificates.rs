@@ -4,7 +4,7 @@ use super::{ONLY_LOOPBACK, Observer, PROBE_TIMEOUT, host_of};
 use crate::trusted_authorities;
 use config::{CertificateSource, NodeAddress, ServerChain, TlsService, expiry_of};
 use futures_util::future::join_all;
-use operations::Probe;
+use operations::{FindingText, Probe, TextValue, text};
 use registry::Timestamp;
 use rustls::{CertificateError, pki_types::ServerName};
 use std::{
@@ -20,8 +20,15 @@ use tokio_rustls::TlsConnector;
 const RENEW_DAYS: i64 = 7;
 const ACME_RENEW_DAYS: i64 = 1;
 
+#[derive(Default)]
+pub(super) struct CertificateProbes {
+    pub by_service: BTreeMap<String, Probe<Option<Timestamp>>>,
+    /// The services that have failed for lack of a trusted authority.
+    pub untrusted: BTreeSet<String>,
+}
+
 impl Observer {
-    pub(super) async fn certificates(&self) -> BTreeMap<String, Probe<Option<Timestamp>>> {
+    pub(super) async fn certificates(&self) -> CertificateProbes {
         let section = &self.file.nodes[&self.jobs.cluster.id()];
         let listeners = [
             (TlsService::Epp, section.addresses.epp),
@@ -34,7 +41,15 @@ impl Observer {
             let Some(at) = at else { continue };
             probes.push(async move { (service.to_string(), Box::pin(self.certificate(service, at)).await) });
         }
-        join_all(probes).await.into_iter().collect()
+
+        let mut found = CertificateProbes::default();
+        for (service, result) in join_all(probes).await {
+            if result == Err(text!("no-trusted-authority-issued")) {
+                found.untrusted.insert(service.clone());
+            }
+            found.by_service.insert(service, result.unwrap_or_else(|reason| Probe::Failed(reason.english())));
+        }
+        found
     }
 
     pub(super) fn acme_services(&self) -> BTreeSet<String> {
@@ -61,10 +76,15 @@ impl Observer {
         source(service).or_else(|| source(TlsService::Epp))
     }
 
-    async fn certificate(&self, service: TlsService, listener: SocketAddr) -> Probe<Option<Timestamp>> {
+    /// The error says why a client rejects the certificate.
+    async fn certificate(
+        &self,
+        service: TlsService,
+        listener: SocketAddr,
+    ) -> Result<Probe<Option<Timestamp>>, FindingText> {
         let at = config::local_address(listener);
         if !self.may_contact(&at.ip().to_string()) {
-            return Probe::Unknown(ONLY_LOOPBACK.into());
+            return Ok(Probe::Unknown(ONLY_LOOPBACK.into()));
         }
 
         let source = self.source(service);
@@ -79,13 +99,13 @@ impl Observer {
         let soon_s = dns::checks::now_s().cast_signed() + days * 86_400;
         match timeout(PROBE_TIMEOUT, handshake(at, &name)).await {
             Ok(Ok(expiry_s)) => {
-                Probe::Passed(expiry_s.filter(|at| *at < soon_s).map(|at| Timestamp(at * 1000)))
+                Ok(Probe::Passed(expiry_s.filter(|at| *at < soon_s).map(|at| Timestamp(at * 1000))))
             }
             Ok(Err(error)) => match rejection(&error, &name) {
-                Some(reason) => Probe::Failed(reason),
-                None => Probe::Unknown(format!("{at}: {}", error.kind())),
+                Some(reason) => Err(reason),
+                None => Ok(Probe::Unknown(format!("{at}: {}", error.kind()))),
             },
-            Err(_) => Probe::Unknown(format!("{at} does not respond")),
+            Err(_) => Ok(Probe::Unknown(format!("{at} does not respond"))),
         }
     }
 
@@ -128,7 +148,7 @@ async fn handshake(at: SocketAddr, name: &str) -> io::Result<Option<i64>> {
 }
 
 /// Why a client rejects the certificate. The texts of rustls have the present time, so they would change with each run.
-pub(super) fn rejection(error: &io::Error, name: &str) -> Option<String> {
+pub(super) fn rejection(error: &io::Error, name: &str) -> Option<FindingText> {
     let cause = error.get_ref()?;
     if let Some(inner) = cause.downcast_ref::<io::Error>() {
         return rejection(inner, name);
@@ -136,18 +156,18 @@ pub(super) fn rejection(error: &io::Error, name: &str) -> Option<String> {
 
     let problem = match cause.downcast_ref::<rustls::Error>()? {
         rustls::Error::InvalidCertificate(problem) => problem,
-        other => return Some(other.to_string()),
+        other => return Some(other.to_text()),
     };
     Some(match problem {
         CertificateError::Expired | CertificateError::ExpiredContext { .. } => {
-            "the certificate has expired".into()
+            "the certificate has expired".to_text()
         }
         CertificateError::NotValidYet | CertificateError::NotValidYetContext { .. } => {
-            "the certificate is not valid yet".into()
+            "the certificate is not valid yet".to_text()
         }
         CertificateError::NotValidForName | CertificateError::NotValidForNameContext { .. } => {
-            format!("the certificate is not valid for {name}")
+            format!("the certificate is not valid for {name}").to_text()
         }
-        _ => "no trusted authority has issued the certificate, or its chain is incomplete".into(),
+        _ => text!("no-trusted-authority-issued"),
     })
 }

@@ -96,6 +96,7 @@ impl Observer {
             zones,
             data_check,
             configured_names,
+            lacks_resolver: self.file.dns_checks.resolver.is_none(),
         }
     }
 
@@ -183,7 +184,8 @@ impl Observer {
             backup,
             mail,
             stripe_refusals: self.stripe.as_ref().map(|stripe| stripe.refusals()).unwrap_or_default(),
-            certificates,
+            certificates: certificates.by_service,
+            untrusted_certificates: certificates.untrusted,
             edge_certificate_problem,
             edge_file_surplus: self.edge_file_surplus(),
             edge_secret_files: self.edge_secret_files(),

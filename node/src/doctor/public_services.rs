@@ -179,5 +179,6 @@ async fn get(url: &str, address: IpAddr) -> Result<Response, ControlError> {
 fn root_cause(error: &(dyn Error + 'static), host: &str) -> String {
     let rejected = error.downcast_ref::<io::Error>().and_then(|error| rejection(error, host));
     rejected
+        .map(|reason| reason.english())
         .unwrap_or_else(|| error.source().map_or_else(|| error.to_string(), |cause| root_cause(cause, host)))
 }

@@ -270,7 +270,11 @@ fn open_data(
 ) -> Result<NodeData, FatalError> {
     let StartContext { file, bundle, .. } = *context;
     if let Some(shortage) = doctor::memory_shortage(file, bundle.node) {
-        tracing::warn!("{} {}", shortage.message(bundle.node), shortage.step(bundle.node));
+        tracing::warn!(
+            "{} {}",
+            shortage.message(bundle.node).english(),
+            shortage.step(bundle.node).english()
+        );
     }
 
     #[cfg(target_os = "linux")]

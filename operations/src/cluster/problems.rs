@@ -2,7 +2,10 @@
 //!
 //! `/readyz`, the metrics, `cluster status`, `can-stop`, `doctor` and the panel only translate this.
 
-use crate::{ClusterStatus, ConsensusReport, DiskState, LogConflictReport, MemberStatus, WriteStallCause};
+use crate::{
+    ClusterStatus, ConsensusReport, DiskState, FindingText, LogConflictReport, MemberStatus, WriteStallCause,
+    text,
+};
 use registry::cluster::{node::NodeRole, quorum::QuorumObstacle};
 use std::fmt;
 
@@ -69,48 +72,46 @@ impl NodeProblem {
     }
 
     /// The problem without figures, so that the text stays the same while the problem lasts.
-    pub fn summary(self) -> String {
+    pub(crate) fn summary(self) -> FindingText {
         match self {
-            NodeProblem::DiskStalled { node, .. } => format!("node {node} has a stalled disk"),
-            NodeProblem::DiskSlow { node, .. } => format!("node {node} has a slow disk"),
+            NodeProblem::DiskStalled { node, .. } => text!("node-stalled-disk", id = node),
+            NodeProblem::DiskSlow { node, .. } => text!("node-slow-disk", id = node),
             NodeProblem::LinkStuck { from, to } => {
-                format!("large messages from node {from} to node {to} are lost")
+                text!("large-messages-from-node", from, to)
             }
-            NodeProblem::LinkCut { from, to } => format!("node {from} can't reach node {to}"),
-            NodeProblem::Overdue { node, .. } => format!("node {node} doesn't store new entries"),
+            NodeProblem::LinkCut { from, to } => text!("node-cant-reach-node", from, to),
+            NodeProblem::Overdue { node, .. } => text!("node-doesnt-store-new", id = node),
             NodeProblem::WritesStalled { node, .. } => {
-                format!("node {node} leads, but its writes don't complete")
+                text!("node-leads-but-writes", id = node)
             }
-            NodeProblem::SteppingAside { node } => format!("node {node} is stepping aside"),
+            NodeProblem::SteppingAside { node } => text!("node-stepping-aside", id = node),
             NodeProblem::LogConflict { node, conflict } if conflict.out_of_service => {
-                format!("node {node} reports that the voters went back in time")
+                text!("node-reports-voters-went", id = node)
             }
-            NodeProblem::LogConflict { node, .. } => format!("node {node} has refused a second leader"),
+            NodeProblem::LogConflict { node, .. } => text!("node-refused-second-leader", id = node),
         }
     }
 
     /// What was measured.
-    pub fn detail(self) -> String {
+    pub(crate) fn detail(self) -> FindingText {
         match self {
             NodeProblem::DiskStalled { wait_ms, .. } => {
-                format!("a write has waited for {} s", wait_ms / 1000)
+                text!("write-waited-s", seconds = wait_ms / 1000)
             }
-            NodeProblem::DiskSlow { sync_ms, .. } => format!("a sync takes {sync_ms} ms"),
-            NodeProblem::LinkStuck { .. } => "small ones arrive, so check the MTU".to_owned(),
-            NodeProblem::LinkCut { .. } => "both run, but connections between them fail".to_owned(),
+            NodeProblem::DiskSlow { sync_ms, .. } => text!("sync-takes-ms", ms = sync_ms),
+            NodeProblem::LinkStuck { .. } => text!("small-ones-arrive-check"),
+            NodeProblem::LinkCut { .. } => text!("both-run-but-connections"),
             NodeProblem::Overdue { overdue_ms, .. } => {
-                format!("the leader has waited for {} s", overdue_ms / 1000)
+                text!("leader-waited-s", seconds = overdue_ms / 1000)
             }
             NodeProblem::WritesStalled { cause, duration_ms, .. } => {
                 let cause = cause.map_or("its log says why", WriteStallCause::phrase);
-                format!("the oldest has waited for {} s, and {cause}", duration_ms / 1000)
+                text!("oldest-waited-s", seconds = duration_ms / 1000, cause)
             }
-            NodeProblem::SteppingAside { .. } => "it waits for another voter to take the lead".to_owned(),
+            NodeProblem::SteppingAside { .. } => text!("waits-another-voter-take"),
             NodeProblem::LogConflict { conflict, .. } => {
                 let LogConflictReport { leader, term, committed, .. } = conflict;
-                format!(
-                    "its log, committed up to entry {committed}, contradicts that of node {leader} in term {term}"
-                )
+                text!("log-contradicts", committed, leader, term)
             }
         }
     }
@@ -118,8 +119,16 @@ impl NodeProblem {
 
 impl fmt::Display for NodeProblem {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}: {}", self.summary(), self.detail())
+        write!(f, "{}: {}", as_clause(&self.summary()), as_clause(&self.detail()))
     }
+}
+
+/// The opposite of [`as_sentence`].
+fn as_clause(sentence: &FindingText) -> String {
+    let english = sentence.english();
+    let mut chars = english.trim_end_matches('.').chars();
+    let first = chars.next().map(|first| first.to_ascii_lowercase());
+    first.into_iter().chain(chars).collect()
 }
 
 /// Makes a sentence of a problem's text.

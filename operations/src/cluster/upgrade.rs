@@ -1,6 +1,9 @@
 //! The next raise of the feature level: when it happens by itself, what it changes, and what staff can choose.
 
-use crate::{ApiError, ApiErrorKind, Context, DateTime, MemberStatus, Workflow, doctor::comma_separated};
+use crate::{
+    ApiError, ApiErrorKind, Context, DateTime, FindingText, MemberStatus, Workflow, doctor::comma_separated,
+    text,
+};
 use registry::{
     Command, Timestamp,
     cluster::upgrade::{self, UpgradeNote, WAIT_DAYS, unsafe_defaults},
@@ -85,20 +88,24 @@ impl UpgradeStatus {
 
     /// When the level rises by itself, or why it doesn't, as a sentence.
     pub fn summary(&self) -> String {
-        let state = match self.obstacle() {
-            None if self.is_due => "is due, and waits for a full backup".to_owned(),
-            None => format!("finishes by itself after {} and a full backup", self.due.0),
-            Some(UpgradeObstacle::Hold) => "is on hold".to_owned(),
+        self.summary_text().english()
+    }
+
+    pub(crate) fn summary_text(&self) -> FindingText {
+        let level = self.to;
+        match self.obstacle() {
+            None if self.is_due => text!("upgrade-is-due", level),
+            None => text!("upgrade-finishes-by-itself", level, time = self.due.0),
+            Some(UpgradeObstacle::Hold) => text!("upgrade-on-hold", level),
             Some(UpgradeObstacle::OutdatedMembers) => {
-                format!("waits for a newer version on these nodes: {}", comma_separated(&self.outdated))
+                text!("upgrade-waits-newer-version", level, nodes = comma_separated(&self.outdated))
             }
             Some(UpgradeObstacle::SilentMembers) => {
-                format!("waits for these nodes to answer: {}", comma_separated(&self.silent))
+                text!("upgrade-waits-nodes-answer", level, nodes = comma_separated(&self.silent))
             }
-            Some(UpgradeObstacle::NoBackups) => "doesn't finish by itself without backups".to_owned(),
-            Some(UpgradeObstacle::RestoreHold) => "waits for the end of the restore hold".to_owned(),
-        };
-        format!("The upgrade to feature level {} {state}.", self.to)
+            Some(UpgradeObstacle::NoBackups) => text!("upgrade-needs-backups", level),
+            Some(UpgradeObstacle::RestoreHold) => text!("upgrade-waits-restore-hold", level),
+        }
     }
 }
 

@@ -1,26 +1,27 @@
 //! Checks that each address of a service answers. A client may choose any of them.
 
 use super::{
-    AddressProbe, AddressProbes, DoctorCheck::Addresses, DoctorFinding, Observations, Probe,
+    AddressProbe, AddressProbes, DoctorCheck::Addresses, DoctorFinding, Observations, Probe, RemedyForm,
     finding::comma_separated,
 };
+use crate::{FindingText, TextValue, text};
 use std::{collections::BTreeSet, net::SocketAddr};
 
 pub(super) fn check(seen: &Observations) -> Vec<DoctorFinding> {
     let mut services = Vec::new();
     for ((id, service), probe) in &seen.ports {
-        services.push((format!("node-{id}/{service}"), format!("The {service} port of node {id}"), probe));
+        services.push((format!("node-{id}/{service}"), text!("port-node", service, id), probe));
     }
     for (url, probe) in &seen.rdap {
-        services.push((url.clone(), url.clone(), probe));
+        services.push((url.clone(), url.to_text(), probe));
     }
     // If one of these has no answer at all, its own check says so.
     services.retain(|(.., probe)| probe.of_any_address() == Probe::Passed(()));
     for ((service, host), probe) in &seen.public_hosts {
-        services.push((format!("{service}/{host}"), format!("The {service} host {host}"), probe));
+        services.push((format!("{service}/{host}"), text!("host", service, host), probe));
     }
     for ((zone, server), probe) in &seen.name_servers {
-        services.push((format!("{zone}/{server}"), format!("The name server {server} of {zone}"), probe));
+        services.push((format!("{zone}/{server}"), text!("name-server", server, zone), probe));
     }
 
     let mut found = Vec::new();
@@ -29,8 +30,8 @@ pub(super) fn check(seen: &Observations) -> Vec<DoctorFinding> {
         match probe {
             Probe::Passed(addresses) => found.extend(dead_addresses(&subject, &what, addresses)),
             Probe::Failed(reason) => {
-                let finding = Addresses.warning(&subject, format!("{what} does not work: {reason}."));
-                found.push(finding.with_step("Publish its A and AAAA records, or correct the name."));
+                let finding = Addresses.warning(&subject, text!("not-work", what, reason));
+                found.push(finding.with_step(text!("publish-aaaa-records-or")));
             }
             Probe::Unknown(reason) => {
                 reasons.insert(reason);
@@ -40,21 +41,22 @@ pub(super) fn check(seen: &Observations) -> Vec<DoctorFinding> {
 
     // All names depend on one resolver, so they share a finding.
     if !reasons.is_empty() {
-        let message = format!("Some published addresses were not checked: {}.", comma_separated(reasons));
-        found.push(Addresses.unknown("unreported", message).with_step(super::dns_checks::RUN_RESOLVER));
+        let message =
+            text!("some-published-addresses-were", value = seen.dns_obstacle(&comma_separated(reasons)));
+        found.push(Addresses.unknown("unreported", message).with_step(super::dns_checks::run_resolver()));
     }
     found.extend(missing_route(seen, "IPv4", SocketAddr::is_ipv4));
     found.extend(missing_route(seen, "IPv6", SocketAddr::is_ipv6));
     found
 }
 
-fn dead_addresses(subject: &str, what: &str, addresses: &AddressProbes) -> Option<DoctorFinding> {
+fn dead_addresses(subject: &str, what: &FindingText, addresses: &AddressProbes) -> Option<DoctorFinding> {
     let mut dead = Vec::new();
-    let mut causes = String::new();
+    let mut step = text!("let-service-listen-there");
     for (at, probe) in addresses {
         if let AddressProbe::Failed(cause) = probe {
             dead.push(at);
-            causes += &format!(" At {}, {cause}.", at.ip());
+            step = step.and(text!("cause-at-address", address = at.ip(), cause));
         }
     }
     if dead.is_empty() {
@@ -62,10 +64,7 @@ fn dead_addresses(subject: &str, what: &str, addresses: &AddressProbes) -> Optio
     }
 
     // The causes can vary from run to run. In the message, that would end an acceptance.
-    let message = format!("{what} does not work at {}.", comma_separated(dead));
-    let step = format!(
-        "Let the service listen there and open the firewall, or stop publishing the address.{causes}"
-    );
+    let message = text!("not-work-at", what = what.clone(), value = comma_separated(dead));
     Some(Addresses.warning(subject, message).with_step(step))
 }
 
@@ -88,11 +87,11 @@ fn missing_route(
     }
 
     let subject = family.to_ascii_lowercase();
-    let message = format!("{family} addresses were not checked, because this node has no route to them.");
-    let step = format!(
-        "Give the node a route. Or monitor {} from another machine, and run \
-         `namingo-admin doctor accept addresses:{subject} --reason TEXT`.",
-        comma_separated(skipped)
-    );
-    Some(Addresses.unknown(&subject, message).with_step(step))
+    let message = text!("addresses-were-not-checked", family);
+    let step = text!("give-node-route").and(text!(
+        "or-monitor-from-another",
+        value = comma_separated(skipped),
+        code = format!("namingo-admin doctor accept addresses:{subject} --reason TEXT")
+    ));
+    Some(Addresses.unknown(&subject, message).with_step(step).with_form(RemedyForm::Accept))
 }

@@ -1,7 +1,7 @@
 //! Names the registrars that stay at the limit of their write budget.
 
-use super::{DoctorCheck, DoctorFinding, finding::comma_separated};
-use crate::ClusterLoad;
+use super::{DoctorCheck, DoctorFinding, RemedyForm, finding::comma_separated};
+use crate::{ClusterLoad, text};
 use registry::registrar;
 use storage::{StorageError, View};
 
@@ -18,19 +18,18 @@ pub(super) fn check(view: &View, load: &ClusterLoad) -> Result<Vec<DoctorFinding
     }
 
     if found.is_empty() && !load.missing_nodes.is_empty() {
-        let message =
-            format!("These nodes did not report their load: {}.", comma_separated(&load.missing_nodes));
-        found.push(CHECK.unknown("unreported", message).with_step("Run the checks again when they answer."));
+        let message = text!("these-nodes-did-not", value = comma_separated(&load.missing_nodes));
+        found.push(CHECK.unknown("unreported", message).with_step(text!("run-checks-again-when")));
     }
     Ok(found)
 }
 
 fn at_limit(handle: &str) -> DoctorFinding {
     let minutes = THROTTLED_MAX_S / 60;
-    let message = format!("{handle} has been at the limit of its write budget for over {minutes} minutes.");
-    let step = format!(
-        "Ask the registrar whether a program is stuck in a loop. If it needs more, run \
-         `namingo-admin registrar update {handle} --max-writes-per-second 50` with a rate that fits."
-    );
-    CHECK.warning(handle, message).with_step(step)
+    let message = text!("been-at-limit-write", handle, minutes);
+    let step = text!("ask-registrar-whether-program").and(text!(
+        "if-needs-more-run",
+        code = format!("namingo-admin registrar update {handle} --max-writes-per-second 50")
+    ));
+    CHECK.warning(handle, message).with_step(step).with_form(RemedyForm::Registrar(handle.into()))
 }

@@ -8,16 +8,16 @@ use super::{
     node_problems,
 };
 use crate::{
-    AwaitedNode, ClusterStatus, LAG_MAX, MemberState, MemberStatus, UpgradeObstacle, UpgradeStatus,
-    as_sentence,
+    AwaitedNode, ClusterStatus, FindingText, LAG_MAX, MemberState, MemberStatus, TextValue, UpgradeObstacle,
+    UpgradeStatus, as_sentence, text,
 };
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(super) fn check(cluster: &ClusterStatus, seen: &Observations) -> Vec<DoctorFinding> {
     let mut found = Vec::new();
     if cluster.leader.is_none() {
-        let finding = Nodes.failure("", "The cluster has no leader, so it takes no writes.");
-        found.push(finding.with_step("Start a majority of the voters, and let them reach each other."));
+        let finding = Nodes.failure("", text!("cluster-no-leader-takes"));
+        found.push(finding.with_step(text!("start-majority-voters-let")));
     }
     found.extend(cluster.members.iter().filter_map(|it| member(cluster, it)));
     found.extend(node_problems::check(cluster));
@@ -37,10 +37,8 @@ pub(super) fn check(cluster: &ClusterStatus, seen: &Observations) -> Vec<DoctorF
             Memory.warning(&node_subject(*id), shortage.message(*id)).with_step(shortage.step(*id))
         }));
         found.extend(node.authority_dir.as_ref().map(|dir| {
-            let message = format!("The certificate authority's key is on the machine of node {id}.");
-            let step = format!(
-                "Move {dir} to offline storage. Whoever has it can issue certificates for this cluster."
-            );
+            let message = text!("certificate-authority-key-on", id);
+            let step = text!("move-offline-storage", dir).and(text!("whoever-can-issue-certificates"));
             AuthorityKey.warning(&node_subject(*id), message).with_step(step)
         }));
     }
@@ -59,15 +57,15 @@ fn missing_reports(cluster: &ClusterStatus, seen: &Observations) -> Option<Docto
     }
 
     let step = if cluster.voters().any(|voter| voter.has_stuck_link(cluster.node)) {
-        "Repair the link that loses large messages."
+        text!("repair-link-loses-large")
     } else if members.iter().any(|member| member.reachable) {
-        "A node answers, but is too slow to send its report in time. Check the load, the disk and the network of its machine."
+        text!("node-too-slow-for-report").and(text!("check-load-disk-network"))
     } else {
-        "Check again when these nodes answer."
+        text!("check-again-when-nodes-answer")
     };
     let nodes = comma_separated(members.iter().map(|member| format!("node {}", member.id)));
     let checks = comma_separated(NEED_ALL_REPORTS.map(|check| check.as_str()));
-    let message = format!("There is no report from {nodes}. These checks are incomplete: {checks}.");
+    let message = text!("there-no-report-from", silent = nodes).and(text!("checks-are-incomplete", checks));
     Some(Nodes.unknown("no-report", message).with_step(step))
 }
 
@@ -76,29 +74,33 @@ fn member(cluster: &ClusterStatus, member: &MemberStatus) -> Option<DoctorFindin
     let subject = node_subject(id);
     Some(match member.state() {
         MemberState::Silent if member.has_revoked_certificate => Nodes
-            .failure(&subject, format!("Node {id} still uses a revoked certificate."))
-            .with_step("Install the files that `cluster renew-certificate` wrote, and restart the node."),
+            .failure(&subject, text!("node-uses-revoked-certificate", id))
+            .with_step(text!("install-renewed-files", code = "cluster renew-certificate")),
         MemberState::Silent => {
-            let at = member.addresses.get("raft").map(|address| format!(" at {address}")).unwrap_or_default();
-            Nodes.failure(&subject, format!("Node {id} does not answer{at}.")).with_step(
-                "Start it if it is down; `journalctl -u namingo` on its machine says why. If it runs, check the \
-                 `raft` address in its cluster.toml, and the firewall.",
+            let message = match member.addresses.get("raft") {
+                Some(address) => text!("node-not-answer-at", id, address),
+                None => text!("node-not-answer", id),
+            };
+            Nodes.failure(&subject, message).with_step(
+                text!("start-if-down-on", code = "journalctl -u namingo")
+                    .and(text!("if-runs-check-address", code = "raft")),
             )
         }
         _ if member.disk_full => Nodes
-            .failure(&subject, format!("Node {id} has a full disk."))
-            .with_step("Free some space. The node continues by itself."),
+            .failure(&subject, text!("node-full-disk", id))
+            .with_step(text!("free-some-space").and(text!("node-continues-by-itself"))),
         // It will never catch up, and has its own finding.
         _ if member.is_diverged() => return None,
         _ if cluster.is_joining(member) => Nodes
-            .warning(&subject, format!("Node {id} does not vote yet, and its public ports are closed."))
-            .with_step(format!("{} Its log says more.", as_sentence(&cluster.promotion_delay(member)?))),
+            .warning(&subject, text!("node-not-vote-yet", id))
+            .with_step(as_sentence(&cluster.promotion_delay(member)?).to_text().and(text!("log-says-more"))),
         MemberState::Starting => Nodes
-            .warning(&subject, format!("Node {id} is starting, and not all of its ports are open."))
-            .with_step("Wait until it has caught up. Its log says what it waits for."),
-        MemberState::Drained => Nodes
-            .warning(&subject, format!("Node {id} is drained."))
-            .with_step(format!("When its maintenance is over, run `namingo-admin cluster undrain {id}`.")),
+            .warning(&subject, text!("node-starting-public-ports", id))
+            .with_step(text!("wait-until-caught-up").and(text!("log-says-what-waits"))),
+        MemberState::Drained => Nodes.warning(&subject, text!("node-drained", id)).with_step(text!(
+            "when-maintenance-over-run",
+            code = format!("namingo-admin cluster undrain {id}")
+        )),
         // These have their own checks.
         MemberState::Behind | MemberState::Stuck | MemberState::NoCertificate | MemberState::DiskStalled => {
             return None;
@@ -108,27 +110,28 @@ fn member(cluster: &ClusterStatus, member: &MemberStatus) -> Option<DoctorFindin
 }
 
 fn awaited(AwaitedNode { id, role, .. }: &AwaitedNode) -> DoctorFinding {
-    let step = format!(
-        "Start it, or run `namingo-admin cluster invite {id}`. To give it up, run `namingo-admin cluster remove-node {id}`."
-    );
-    Nodes
-        .warning(&node_subject(*id), format!("Node {id} ({role}) is awaited: it has not joined."))
-        .with_step(step)
+    let step = text!("start-or-run", code = format!("namingo-admin cluster invite {id}"))
+        .and(text!("give-up-run", code = format!("namingo-admin cluster remove-node {id}")));
+    Nodes.warning(&node_subject(*id), text!("node-awaited-not-joined", id, role)).with_step(step)
 }
 
 fn upgrade(upgrade: &UpgradeStatus) -> DoctorFinding {
     let step = match upgrade.obstacle() {
-        None if upgrade.is_due => "If this lasts, `namingo-admin jobs status` says why.",
-        None => return Upgrade.finding(FindingStatus::Ok, "", upgrade.summary()),
-        Some(UpgradeObstacle::Hold) => "To let it finish, run `namingo-admin cluster upgrade --resume`.",
-        Some(UpgradeObstacle::OutdatedMembers) => "Start all nodes with this version.",
-        Some(UpgradeObstacle::SilentMembers) => "Start them, or remove them from the cluster.",
-        Some(UpgradeObstacle::NoBackups) => {
-            "Set up backups, or finish it now with `namingo-admin cluster upgrade --yes`."
+        None if upgrade.is_due => text!("if-lasts-says-why", code = "namingo-admin jobs status"),
+        None => return Upgrade.finding(FindingStatus::Ok, "", upgrade.summary_text()),
+        Some(UpgradeObstacle::Hold) => {
+            text!("let-finish-run", code = "namingo-admin cluster upgrade --resume")
         }
-        Some(UpgradeObstacle::RestoreHold) => "To see what is held, run `namingo-admin restore-hold status`.",
+        Some(UpgradeObstacle::OutdatedMembers) => text!("start-all-nodes-this"),
+        Some(UpgradeObstacle::SilentMembers) => text!("start-them-or-remove"),
+        Some(UpgradeObstacle::NoBackups) => {
+            text!("set-up-backups-or", code = "namingo-admin cluster upgrade --yes")
+        }
+        Some(UpgradeObstacle::RestoreHold) => {
+            text!("see-what-held-run", code = "namingo-admin restore-hold status")
+        }
     };
-    Upgrade.warning("", upgrade.summary()).with_step(step)
+    Upgrade.warning("", upgrade.summary_text()).with_step(step)
 }
 
 fn lag(cluster: &ClusterStatus) -> Vec<DoctorFinding> {
@@ -137,9 +140,11 @@ fn lag(cluster: &ClusterStatus) -> Vec<DoctorFinding> {
     for member in cluster.members.iter().filter(|member| !member.is_diverged()) {
         let Some(seconds) = member.behind_s else { continue };
         let id = member.id;
-        let problem = match member.state() {
-            MemberState::Stuck => "is stuck",
-            state if state == MemberState::Behind || seconds > LAG_MAX.as_secs() => "is",
+        let message = match member.state() {
+            MemberState::Stuck => text!("node-stuck-s-behind", id, seconds),
+            state if state == MemberState::Behind || seconds > LAG_MAX.as_secs() => {
+                text!("node-s-behind-leader", id, seconds)
+            }
             // It applies entries from memory, so its figure would reassure wrongly.
             MemberState::DiskStalled => continue,
             _ => {
@@ -148,14 +153,12 @@ fn lag(cluster: &ClusterStatus) -> Vec<DoctorFinding> {
             }
         };
         // A failure would change the exit status during every large import.
-        let finding =
-            Lag.warning(&node_subject(id), format!("Node {id} {problem} {seconds} s behind the leader."));
-        found.push(finding.with_step("Check its disk, its log, and the link from the leader to it."));
+        let finding = Lag.warning(&node_subject(id), message);
+        found.push(finding.with_step(text!("check-disk-log-link")));
     }
 
     if cluster.members.len() > 1 && !current.is_empty() {
-        let message =
-            format!("These nodes trail the newest data only slightly: {}.", comma_separated(current));
+        let message = text!("these-nodes-trail-newest", value = comma_separated(current));
         found.push(Lag.finding(FindingStatus::Ok, "", message));
     }
     found
@@ -169,7 +172,7 @@ type KeyHashes = BTreeMap<String, String>;
 fn differences(
     seen: &Observations,
     settings_of: fn(&NodeObservation) -> Option<&KeyHashes>,
-) -> BTreeMap<u64, String> {
+) -> BTreeMap<u64, FindingText> {
     let voters = seen.nodes.iter().filter(|(_, node)| node.is_voter);
     let voters: Vec<_> = voters.filter_map(|(id, node)| Some((id, settings_of(node)?))).collect();
     let equals = |settings: &KeyHashes| voters.iter().filter(|(_, it)| *it == settings).count();
@@ -184,15 +187,15 @@ fn differences(
         let keys = keys.into_iter().filter(|key| settings.get(*key) != model.get(*key));
         // An edge runs anywhere, so its texts are not trusted.
         let keys = comma_separated(keys.map(|key| key.escape_debug()));
-        found.insert(*id, format!("Node {id} and node {model_id} differ in {keys}."));
+        found.insert(*id, text!("node-node-differ", id, model_id, keys));
     }
     found
 }
 
 fn settings(seen: &Observations) -> Vec<DoctorFinding> {
-    let finding = |(id, difference): (u64, String)| {
-        let step = "Give all voters the same cluster.toml, and restart them one after the other.";
-        let message = [difference.as_str(), "Only the leader's values take effect."].join(" ");
+    let finding = |(id, difference): (u64, FindingText)| {
+        let step = text!("give-all-voters-same");
+        let message = difference.and(text!("only-leader-values-take"));
         Settings.failure(&node_subject(id), message).with_step(step)
     };
     differences(seen, |node| node.is_voter.then_some(&node.settings)).into_iter().map(finding).collect()
@@ -200,8 +203,8 @@ fn settings(seen: &Observations) -> Vec<DoctorFinding> {
 
 /// Only a warning, because a machine can have its own proxy or its own size.
 fn common_settings(seen: &Observations) -> Vec<DoctorFinding> {
-    let finding = |(id, difference): (u64, String)| {
-        let step = "Give both the same values in cluster.toml, and restart the node whose file you change.";
+    let finding = |(id, difference): (u64, FindingText)| {
+        let step = text!("give-both-same-values");
         Settings.warning(&format!("node-{id}/common"), difference).with_step(step)
     };
     differences(seen, |node| node.common_settings.as_ref()).into_iter().map(finding).collect()
@@ -209,11 +212,9 @@ fn common_settings(seen: &Observations) -> Vec<DoctorFinding> {
 
 fn edge_file(id: u64, EdgeFileSurplus { path, sections, has_secrets }: &EdgeFileSurplus) -> DoctorFinding {
     let sections = comma_separated(sections.iter());
-    let message = format!("Node {id} is an edge, but {path} has more than its part: {sections}.");
-    let step = format!(
-        "On its machine, replace cluster.toml with the output of `namingo-admin cluster edge-config {id}`, and \
-         delete all copies of the old file. Then change each password or key that was in its URLs."
-    );
+    let message = text!("edge-file-has-more", id, path, sections);
+    let step = text!("replace-edge-file", code = format!("namingo-admin cluster edge-config {id}"))
+        .and(text!("change-passwords-in-urls"));
     let subject = format!("node-{id}/edge-file");
     let finding =
         if *has_secrets { Settings.failure(&subject, message) } else { Settings.warning(&subject, message) };
@@ -225,8 +226,8 @@ fn edge_secrets(id: u64, files: &[String]) -> Option<DoctorFinding> {
         return None;
     }
     let files = comma_separated(files.iter().map(|file| file.escape_debug()));
-    let message = format!("Node {id} is an edge, but its machine has secrets of a voter: {files}.");
-    let step = "Delete these files, and replace each secret at its provider.";
+    let message = text!("edge-has-secrets", id, files);
+    let step = text!("delete-secret-files");
     Some(Settings.failure(&format!("node-{id}/edge-secrets"), message).with_step(step))
 }
 
@@ -245,13 +246,11 @@ fn distances(seen: &Observations) -> Vec<DoctorFinding> {
                 continue;
             }
 
-            let message = format!(
-                "A round trip between voters {id} and {other} takes {round_trip_ms} ms, but their profile is for up to {max_ms} ms."
-            );
+            let message = text!("round-trip-between-voters", id, other, round_trip_ms, max_ms);
             let step = if is_within(config::ElectionProfile::Continent.round_trip_max_ms()) {
-                "Set `profile = \"continent\"` in cluster.toml, and restart the voters one after the other."
+                text!("set-cluster-toml-restart", code = "profile = \"continent\"")
             } else {
-                "Move the voters closer together. A distant site can have a standby or an edge."
+                text!("move-voters-closer-together").and(text!("distant-site-can-standby"))
             };
             found.push(Nodes.warning(&format!("distance-{id}-{other}"), message).with_step(step));
         }
@@ -264,17 +263,17 @@ fn clock(id: u64, clock: ClockObservation) -> Option<DoctorFinding> {
     Some(match clock {
         ClockObservation::Agrees => return None,
         ClockObservation::Unknown => Clocks
-            .unknown(&subject, format!("Too few voters have reported their time to node {id}."))
-            .with_step("Start a majority of the voters, and check again."),
-        ClockObservation::Wrong => Clocks
-            .failure(&subject, format!("The clock of node {id} differs from the registry's time."))
-            .with_step(
-                "Set its machine's clock, for example with `timedatectl set-ntp true`. If it is right already, \
-                 `cluster status` shows what writes wait for.",
-            ),
-        ClockObservation::Unconfirmed => Clocks
-            .failure(&subject, format!("The clock of node {id} has jumped, or the node was down for long."))
-            .with_step("Check the time on its machine. If it is right, run `clock accept` there."),
+            .unknown(&subject, text!("too-few-voters-reported", id))
+            .with_step(text!("start-majority-voters-check")),
+        ClockObservation::Wrong => Clocks.failure(&subject, text!("clock-node-differs-from", id)).with_step(
+            text!("set-machine-clock-example", code = "timedatectl set-ntp true")
+                .and(text!("if-right-already-shows", code = "cluster status")),
+        ),
+        ClockObservation::Unconfirmed => {
+            Clocks.failure(&subject, text!("clock-node-jumped-or", id)).with_step(
+                text!("check-time-on-machine").and(text!("if-right-run-there", code = "clock accept")),
+            )
+        }
     })
 }
 

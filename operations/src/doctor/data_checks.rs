@@ -3,9 +3,10 @@
 use super::{
     BackupObservation,
     DoctorCheck::{Backup, Escrow, Imports, Integrity, RecoveryKey},
-    DoctorFinding, FindingStatus, Observations, Probe,
+    DoctorFinding, FindingStatus, Observations, Probe, RemedyForm,
     finding::node_subject,
 };
+use crate::{FindingText, text};
 use config::command_hint::quote;
 use registry::{
     HOUR_MS, Timestamp,
@@ -21,12 +22,6 @@ use storage::{StorageError, View};
 /// How many of the newest imports are checked.
 const IMPORTS_MAX: usize = 1000;
 const CREATE_BACKUP: &str = "namingo-admin backup create";
-const RESOLVE_FORK: &str = "A machine was copied or rolled back. Stop any copy. If `namingo-admin backup list` shows \
-    several histories, name the registry's with `backup choose --history ID`.";
-const RESOLVE_RIVALRY: &str = "Stop the cluster that is not the registry. Unless you have done so, name the \
-    registry with `namingo-admin backup choose --cluster ID`.";
-const SHARE_LOCATION: &str = "In [backup] of cluster.toml, set `to` to a bucket or a directory that all voters share. \
-    Then restart them one after the other.";
 
 pub(super) fn check(view: &View, seen: &Observations) -> Result<Vec<DoctorFinding>, StorageError> {
     let mut found =
@@ -41,15 +36,13 @@ fn integrity(seen: &Observations) -> Option<DoctorFinding> {
     match seen.data_check.as_ref()? {
         Probe::Passed(last) if last.findings() == 0 => None,
         Probe::Passed(last) => {
-            let message = format!(
-                "Some rows contradict each other. Repairable: {}. For a person to decide: {}.",
-                last.repairable, last.reported
-            );
+            let message = text!("some-rows-contradict-each")
+                .and(text!("repairable", value = last.repairable))
+                .and(text!("person-decide", value = last.reported));
             Some(Integrity.failure("", message).with_command("namingo-admin data repair"))
         }
         Probe::Failed(reason) | Probe::Unknown(reason) => {
-            let finding =
-                Integrity.unknown("", format!("No data check of the last week has a result: {reason}."));
+            let finding = Integrity.unknown("", text!("no-data-check-last", reason));
             Some(finding.with_command("namingo-admin data check"))
         }
     }
@@ -69,28 +62,29 @@ fn imports(view: &View) -> Result<Vec<DoctorFinding>, StorageError> {
 }
 
 fn import_problem(number: u64, import: &Import) -> Option<DoctorFinding> {
-    let finding = |status, problem: &str| {
-        Imports.finding(status, &number.to_string(), format!("Import {number} {problem}."))
-    };
-    let open = finding(FindingStatus::Failure, "is open, so nobody can register names in its TLDs");
-    let compare = "Run `namingo-admin import compare FILES --reason TEXT` with its files and options.";
+    let finding = |status, message| Imports.finding(status, &number.to_string(), message);
+    let open = finding(FindingStatus::Failure, text!("import-open-nobody-can", number));
+    let compare = text!("run-files-options", code = "namingo-admin import compare FILES --reason TEXT");
 
     Some(if import.is_move() && import.ended.is_none() {
-        open.with_step("Take the next step that `namingo-admin move status` names.")
+        open.with_step(text!("take-next-step-names", code = "namingo-admin move status"))
     } else if import.is_interrupted() {
-        let step = "Unless it is still running, repeat `import run` with the same files and options.";
-        finding(FindingStatus::Failure, "is incomplete").with_step(step)
+        let step = text!("unless-still-running-repeat", code = "import run");
+        finding(FindingStatus::Failure, text!("import-incomplete", number)).with_step(step)
     } else if import.progress.is_some() && import.step(ImportStep::Compare).is_none() {
-        finding(FindingStatus::Failure, "has not passed a comparison with its files").with_step(compare)
+        finding(FindingStatus::Failure, text!("import-not-passed-comparison", number)).with_step(compare)
     } else if import.ended.is_none() {
         open.with_command(format!("namingo-admin import finish {number} --reason complete"))
     } else if import.step(ImportStep::Compare).is_some_and(|record| record.skipped.is_some()) {
-        finding(FindingStatus::Warning, "has skipped the comparison with its files").with_step(compare)
+        finding(FindingStatus::Warning, text!("import-skipped-comparison-files", number)).with_step(compare)
     } else if import.progress.is_none() {
-        let step = format!(
-            "If you compared it then, run `namingo-admin doctor accept imports:{number} --reason TEXT`."
+        let step = text!(
+            "if-you-compared-then",
+            code = format!("namingo-admin doctor accept imports:{number} --reason TEXT")
         );
-        finding(FindingStatus::Unknown, "is from a version that recorded no comparison").with_step(step)
+        finding(FindingStatus::Unknown, text!("import-from-version-recorded", number))
+            .with_step(step)
+            .with_form(RemedyForm::Accept)
     } else {
         return None;
     })
@@ -103,7 +97,7 @@ fn backups(seen: &Observations, now: Timestamp) -> Vec<DoctorFinding> {
         return Vec::new();
     }
     if voters().all(|(_, node)| node.backup.is_none()) {
-        return vec![Backup.failure("", "No backups are configured.").with_step(SHARE_LOCATION)];
+        return vec![Backup.failure("", text!("no-backups-configured")).with_step(share_location())];
     }
 
     let newest = voters().filter_map(|(_, node)| match &node.backup {
@@ -115,32 +109,29 @@ fn backups(seen: &Observations, now: Timestamp) -> Vec<DoctorFinding> {
     let mut found = Vec::new();
     for (id, node) in voters() {
         let subject = node_subject(*id);
-        let failure = |problem: &str| Backup.failure(&subject, format!("Node {id} {problem}."));
+        let failure = |message| Backup.failure(&subject, message);
         found.extend(match &node.backup {
-            None => Some(
-                failure("has no [backup], so it makes no backups when it leads").with_step(SHARE_LOCATION),
-            ),
+            None => Some(failure(text!("node-no-backup-makes", id)).with_step(share_location())),
             Some(Probe::Failed(reason)) => {
-                Some(failure("can't read the backups").with_step(format!("Restore its access: {reason}")))
+                Some(failure(text!("node-cant-read-backups", id)).with_step(text!("restore-access", reason)))
             }
             Some(Probe::Unknown(reason)) => Some(
                 Backup
-                    .unknown(&subject, format!("Node {id} has not looked for backups: {reason}."))
+                    .unknown(&subject, text!("node-not-looked-backups", id, reason))
                     .with_command("namingo-admin backup verify"),
             ),
             Some(Probe::Passed(None)) if newest.is_none() => {
-                Some(failure("finds no backup").with_command(CREATE_BACKUP))
+                Some(failure(text!("node-finds-no-backup", id)).with_command(CREATE_BACKUP))
             }
             Some(Probe::Passed(Some(BackupObservation { fork: Some(fork), .. }))) => {
-                Some(failure(&format!("finds that the backups have forked: {fork}")).with_step(RESOLVE_FORK))
+                Some(failure(text!("node-finds-backups-forked", id, fork)).with_step(resolve_fork()))
             }
             Some(Probe::Passed(Some(backup))) if Some(backup.index) == newest => {
                 newest_backup(*id, backup, now)
             }
-            Some(Probe::Passed(_)) => Some(
-                failure("doesn't find the newest backup, so the location is not shared")
-                    .with_step(SHARE_LOCATION),
-            ),
+            Some(Probe::Passed(_)) => {
+                Some(failure(text!("node-doesnt-find-newest", id)).with_step(share_location()))
+            }
         });
     }
     found.extend(local_backups(seen));
@@ -154,10 +145,12 @@ fn local_backups(seen: &Observations) -> Option<DoctorFinding> {
     if !seen.nodes.values().any(|node| node.has_local_backups) {
         return None;
     }
-    let message = "The backups are on the same file system as a node's data, so one lost disk takes both.";
-    let step = "Mount another machine's storage there, or use a bucket. If something copies the folder elsewhere all \
-                the time, run `namingo-admin doctor accept backup:same-disk --reason TEXT`.";
-    Some(Backup.failure("same-disk", message).with_step(step))
+    let message = text!("backups-on-same-file-system");
+    let step = text!("mount-another-machines-storage").and(text!(
+        "if-something-copies-folder",
+        code = "namingo-admin doctor accept backup:same-disk --reason TEXT"
+    ));
+    Some(Backup.failure("same-disk", message).with_step(step).with_form(RemedyForm::Accept))
 }
 
 fn recovery_key(view: &View, seen: &Observations) -> Result<Vec<DoctorFinding>, StorageError> {
@@ -166,9 +159,8 @@ fn recovery_key(view: &View, seen: &Observations) -> Result<Vec<DoctorFinding>, 
     let Some(voter) = seen.nodes.values().find(|node| node.backup.is_some()) else { return Ok(found) };
 
     if recovery_key::is_missing(view)? {
-        let message = "The registry has no recovery key, so a restore depends on an export of the keys.";
-        let finding =
-            RecoveryKey.failure("", message).with_step("Create one, and move its file to offline storage.");
+        let message = text!("registry-no-recovery-key");
+        let finding = RecoveryKey.failure("", message).with_step(text!("create-one-move-its-file"));
         // There, this check finds the file until it is taken away.
         found.push(
             finding.with_command(format!("namingo-admin keys export {}", quote(&voter.recovery_key_file))),
@@ -176,8 +168,8 @@ fn recovery_key(view: &View, seen: &Observations) -> Result<Vec<DoctorFinding>, 
     }
     for (id, node) in seen.nodes.iter().filter(|(_, node)| node.has_recovery_key_file) {
         let file = &node.recovery_key_file;
-        let message = format!("The recovery key is on the machine of node {id}, and would be lost with it.");
-        let step = format!("Move {file} to offline storage. Without it, nobody can restore a backup.");
+        let message = text!("recovery-key-on-machine", id);
+        let step = text!("move-offline-storage", dir = file).and(text!("without-it-nobody-can-restore"));
         found.push(RecoveryKey.failure(&node_subject(*id), message).with_step(step));
     }
     Ok(found)
@@ -196,12 +188,12 @@ fn rival(seen: &Observations) -> Option<DoctorFinding> {
     for (id, backup) in observed_backups(seen) {
         match &backup.rival {
             Some(Probe::Failed(rival)) => {
-                let message = format!("This registry has a second cluster: {rival}.");
-                return Some(Backup.failure("second-cluster", message).with_step(RESOLVE_RIVALRY));
+                let message = text!("registry-has-second-cluster", reason = rival);
+                return Some(Backup.failure("second-cluster", message).with_step(resolve_rivalry()));
             }
             Some(Probe::Unknown(reason)) => {
-                let message = format!("Node {id} has not compared the clusters in the backup location.");
-                let step = format!("Check again in a few minutes: {reason}.");
+                let message = text!("node-not-compared-clusters", id);
+                let step = text!("check-again-few-minutes", reason);
                 unknown = Some(Backup.unknown("second-cluster", message).with_step(step));
             }
             Some(Probe::Passed(())) | None => {}
@@ -213,24 +205,23 @@ fn rival(seen: &Observations) -> Option<DoctorFinding> {
 /// The message names only the newest, so that it stays the same while the older ones expire.
 fn deleted_backups(seen: &Observations) -> Option<DoctorFinding> {
     let newest = observed_backups(seen).filter_map(|(_, backup)| backup.newest_deleted).max()?;
-    let message = format!("Backups are gone that were not pruned, the newest of them from {newest}.");
-    let step = "Find out what deleted them. A bucket with versioning can give them back until its lifecycle rule \
-                erases them.";
+    let message = text!("backups-gone-not-pruned", value = newest);
+    let step = text!("find-out-what-deleted").and(text!("bucket-versioning-give-back"));
     Some(Backup.warning("deleted", message).with_step(step))
 }
 
 fn damaged_backup(seen: &Observations) -> Option<DoctorFinding> {
     let damage = observed_backups(seen).find_map(|(_, backup)| backup.damage.as_ref())?;
-    let finding = Backup.warning("damaged", format!("One of the backups can't be restored: {damage}."));
-    Some(finding.with_step("Put that file back, or delete its folder."))
+    let finding = Backup.warning("damaged", text!("one-backup-cant-be-restored", reason = damage));
+    Some(finding.with_step(text!("put-file-back")))
 }
 
 fn newest_backup(id: u64, backup: &BackupObservation, now: Timestamp) -> Option<DoctorFinding> {
     // The same allowance as in the alert FullBackupOld.
     let is_old = backup.at.plus_ms(i64::from(backup.every_h) * HOUR_MS * 5 / 4 + HOUR_MS) < now;
     let message = match &backup.verified {
-        Probe::Failed(reason) => format!("Node {id} can't verify the newest backup: {reason}."),
-        _ if is_old => format!("The newest backup is from {}.", backup.at),
+        Probe::Failed(reason) => text!("node-cant-verify-newest", id, reason),
+        _ if is_old => text!("newest-backup-from", value = backup.at),
         Probe::Unknown(reason) => return Some(unverified(id, reason)),
         Probe::Passed(()) => return archived_log(id, backup.log.as_ref()?),
     };
@@ -242,19 +233,19 @@ fn archived_log(id: u64, log: &Probe) -> Option<DoctorFinding> {
     match log {
         Probe::Passed(()) => None,
         Probe::Failed(reason) => {
-            let message = format!("Node {id} finds that {reason}.");
+            let message = text!("node-finds", id, reason);
             Some(Backup.failure(&subject, message).with_command(CREATE_BACKUP))
         }
         Probe::Unknown(reason) => {
-            let finding = Backup.unknown(&subject, format!("Node {id} has not read the archived log yet."));
-            Some(finding.with_step(format!("Check again in a few minutes: {reason}.")))
+            let finding = Backup.unknown(&subject, text!("node-not-read-archived", id));
+            Some(finding.with_step(text!("check-again-few-minutes", reason)))
         }
     }
 }
 
 fn unverified(id: u64, reason: &str) -> DoctorFinding {
-    let finding = Backup.unknown(&node_subject(id), format!("Node {id} has not read the newest backup yet."));
-    finding.with_step(format!("Check again in a few minutes: {reason}."))
+    let finding = Backup.unknown(&node_subject(id), text!("node-not-read-newest", id));
+    finding.with_step(text!("check-again-few-minutes", reason))
 }
 
 fn escrow(view: &View) -> Result<Vec<DoctorFinding>, StorageError> {
@@ -266,26 +257,41 @@ fn escrow(view: &View) -> Result<Vec<DoctorFinding>, StorageError> {
 
         if duties::destination(view, &name, Channel::Escrow)?.is_none() {
             let status = if tld.policy.icann { FindingStatus::Failure } else { FindingStatus::Warning };
-            let step = format!(
-                "Escrow is not set up for .{zone}. Get an account from an escrow agent. Then run `namingo-admin duty set escrow \
-                 {zone} --host HOST --user NAME --host-key FILE --ssh-key FILE --recipient-key FILE --signing-key FILE`."
+            let code = format!(
+                "namingo-admin duty set escrow {zone} --host HOST --user NAME --host-key FILE --ssh-key FILE \
+                 --recipient-key FILE --signing-key FILE"
             );
-            found.push(
-                Escrow
-                    .finding(status, zone, format!("No deposit has the domains of {zone}."))
-                    .with_step(step),
-            );
+            let step = text!("escrow-not-set-up", zone)
+                .and(text!("get-account-from-escrow"))
+                .and(text!("then-run", code));
+            found.push(Escrow.finding(status, zone, text!("no-deposit-domains", zone)).with_step(step));
         } else if deposits().any(|duty| duty.is_at_risk) {
-            let step = format!("Correct what `namingo-admin duty show deposit {zone}` reports.");
-            found.push(
-                Escrow.failure(zone, format!("The deposit of {zone} fails or is late.")).with_step(step),
-            );
+            let step =
+                text!("correct-what-reports", code = format!("namingo-admin duty show deposit {zone}"));
+            found.push(Escrow.failure(zone, text!("deposit-fails-or-late", zone)).with_step(step));
         } else if !deposits().any(|duty| duty.status == DutyStatus::Delivered) {
-            let finding = Escrow.unknown(zone, format!("The first deposit of {zone} is not delivered yet."));
-            found.push(finding.with_step("Check again in a few minutes."));
+            let finding = Escrow.unknown(zone, text!("first-deposit-not-delivered", zone));
+            found.push(finding.with_step(text!("check-again-few-minutes-plain")));
         }
     }
     Ok(found)
+}
+
+fn resolve_fork() -> FindingText {
+    text!("machine-was-copied-or").and(text!("stop-any-copy")).and(text!(
+        "if-shows-several-histories",
+        code = "namingo-admin backup list",
+        next = "backup choose --history ID"
+    ))
+}
+
+fn resolve_rivalry() -> FindingText {
+    text!("stop-cluster-not-registry")
+        .and(text!("unless-done-name-registry", code = "namingo-admin backup choose --cluster ID"))
+}
+
+fn share_location() -> FindingText {
+    text!("backup-cluster-toml-set", code = "to").and(text!("then-restart-them-one"))
 }
 
 #[cfg(test)]

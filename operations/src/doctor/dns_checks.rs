@@ -2,22 +2,21 @@
 
 use super::{
     DoctorCheck::{self, Delegation, Dnssec, Serials, Validation},
-    DoctorFinding, FindingStatus, Observations, ObservedDelegation, Probe,
+    DoctorFinding, FindingStatus, Observations, ObservedDelegation, Probe, RemedyForm,
     finding::comma_separated,
 };
-use crate::{SecondaryView, ZoneSource};
+use crate::{FindingText, SecondaryView, ZoneSource, text};
 use registry::{
     DomainName, tld,
-    zone::{self, NextStep, ProblemKind, PublishedZone, SigningStatus, soa_serial::is_later},
+    zone::{
+        self, NextStep, ProblemKind, PublishedZone, SigningStatus, ZoneCheckFailure, soa_serial::is_later,
+    },
 };
 use std::collections::BTreeSet;
 use storage::{StorageError, View};
 
-pub(super) const RUN_RESOLVER: &str = "Run a validating resolver, name it as `resolver` in [dns_checks] of cluster.toml, and restart the nodes.";
 /// For how long a name server may lack the newest version of a zone.
 const BEHIND_MAX_S: u64 = 300;
-const INSTALL_CONFIGS: &str = "Write the servers' files with `namingo-admin zone config --output DIR`, install them, \
-    and check that the servers run. Restart a server that still fails after a reload.";
 
 pub(super) fn check(
     view: &View,
@@ -26,8 +25,10 @@ pub(super) fn check(
 ) -> Result<Vec<DoctorFinding>, StorageError> {
     let zones = zone::all(view)?;
     if zones.is_empty() {
-        let step = "Write a policy file, and run `namingo-admin tld plan FILE`.";
-        return Ok(vec![Serials.failure("", "The registry has no TLD.").with_step(step)]);
+        let step = text!("write-policy-file-run", code = "namingo-admin tld plan FILE");
+        return Ok(vec![
+            Serials.failure("", text!("registry-no-tld")).with_step(step).with_form(RemedyForm::NewTld),
+        ]);
     }
 
     let mut found = Vec::new();
@@ -37,10 +38,13 @@ pub(super) fn check(
         let Some(published) =
             published.filter(|published| published.serial.is_some() && !published.is_partial)
         else {
-            let message = format!("The zone {zone} is not published.");
+            let message = text!("zone-not-published", zone);
             let step = match zone::missing_prerequisite(view, &name)? {
-                Some(missing) => format!("Correct this: {missing}."),
-                None => "Correct what `namingo-admin zone status` reports.".to_owned(),
+                Some(ZoneCheckFailure::NoServers) => {
+                    text!("correct-this", missing = text!("policy-without-servers"))
+                }
+                Some(missing) => text!("correct-this", missing),
+                None => text!("correct-what-reports", code = "namingo-admin zone status"),
             };
             found.push(Serials.failure(zone, message).with_step(step));
             unpublished.push(zone.to_owned());
@@ -53,13 +57,13 @@ pub(super) fn check(
             publication(zone, &published, has_provider).or_else(|| serials(zone, &published, secondaries)),
         );
         found.extend(match seen.signing.iter().find(|status| status.zone == name) {
-            Some(status) => signing(status, has_open_import),
+            Some(status) => signing(status, seen, has_open_import),
             None => {
-                let message = format!("The signatures of {zone} have not been checked yet.");
+                let message = text!("signatures-not-been-checked", zone);
                 Some(
                     Dnssec
                         .unknown(zone, message)
-                        .with_step("Check again after the job `dnssec-watch` has run."),
+                        .with_step(text!("check-again-after-job", code = "dnssec-watch")),
                 )
             }
         });
@@ -69,46 +73,53 @@ pub(super) fn check(
                 zone,
                 &own_delegation(view, &name, &published)?,
                 &observed.delegations,
+                seen,
                 has_open_import,
             ));
-            found.extend(validation(zone, &observed.answer));
+            found.extend(validation(zone, &observed.answer, seen));
         } else {
-            found.extend([Delegation, Validation].map(|check| unchecked(check, zone, "the check timed out")));
+            found.extend(
+                [Delegation, Validation].map(|check| unchecked(check, zone, &text!("check-timed-out"))),
+            );
         }
     }
 
     if !unpublished.is_empty() {
-        let message = format!("These zones were not checked: {}.", unpublished.join(", "));
-        let unknown =
-            |check: DoctorCheck| check.unknown("unpublished", &message).with_step("Publish them first.");
+        let message = text!("these-zones-were-not", value = unpublished.join(", "));
+        let unknown = |check: DoctorCheck| {
+            check.unknown("unpublished", message.clone()).with_step(text!("publish-them-first"))
+        };
         found.extend([Delegation, Dnssec, Validation].map(unknown));
     }
     Ok(found)
 }
 
-pub(super) fn unchecked(check: DoctorCheck, zone: &str, reason: &str) -> DoctorFinding {
-    check.unknown(zone, format!("{zone} was not checked: {reason}.")).with_step(RUN_RESOLVER)
+pub(super) fn unchecked(check: DoctorCheck, zone: &str, reason: &FindingText) -> DoctorFinding {
+    check
+        .unknown(zone, text!("was-not-checked", what = zone, reason = reason.clone()))
+        .with_step(run_resolver())
 }
 
 fn publication(zone: &str, published: &PublishedZone, has_provider: bool) -> Option<DoctorFinding> {
     if let Some(held) = &published.held {
-        let step = format!("Follow `namingo-admin zone status`: {}.", held.failure);
-        return Some(
-            Serials.failure(zone, format!("A check has stopped the changes of {zone}.")).with_step(step),
-        );
+        let step = text!("follow", code = "namingo-admin zone status", value = held.failure);
+        return Some(Serials.failure(zone, text!("check-stopped-changes", zone)).with_step(step));
     }
     if published.is_withholding() {
-        let finding = Serials
-            .failure(zone, format!("Mass removals from {zone} are withheld, and those names still resolve."));
-        return Some(finding.with_step("Follow `namingo-admin zone status`, which names their sources."));
+        let finding = Serials.failure(zone, text!("mass-removals-from-withheld", zone));
+        return Some(
+            finding
+                .with_step(text!("follow-which-names-their", code = "namingo-admin zone status"))
+                .with_form(RemedyForm::WithheldRemovals(zone.into())),
+        );
     }
     if published.frozen {
-        let finding = Serials.warning(zone, format!("The zone {zone} is frozen."));
+        let finding = Serials.warning(zone, text!("zone-frozen", zone));
         return Some(finding.with_command(format!("namingo-admin zone unfreeze {zone}")));
     }
     (!has_provider).then(|| {
-        let step = "Add your name servers with `zone provider add`.";
-        Serials.failure(zone, format!("No name server may transfer {zone}.")).with_step(step)
+        let step = text!("add-your-name-servers", code = "zone provider add");
+        Serials.failure(zone, text!("no-name-server-may", zone)).with_step(step)
     })
 }
 
@@ -118,9 +129,8 @@ fn serials(zone: &str, published: &PublishedZone, secondaries: &[SecondaryView])
 
     if let Some(server) = servers().find(|it| it.ahead_of(published.serial, &all) == Some(ZoneSource::Signer))
     {
-        let message =
-            format!("{} ignores {zone}, because it has a higher serial than the signer.", server.address);
-        let step = "Raise the signer's serial with the commands that `namingo-admin zone status` prints.";
+        let message = text!("ignores-because-higher-serial", value = server.address, zone);
+        let step = text!("raise-signer-serial-commands", code = "namingo-admin zone status");
         return Some(Serials.failure(zone, message).with_step(step));
     }
 
@@ -128,7 +138,7 @@ fn serials(zone: &str, published: &PublishedZone, secondaries: &[SecondaryView])
     let unsigned = servers().filter(|server| !server.signed && !server.behind_signer);
     let is_ahead = |serial: &u32| published.serial.is_some_and(|own| is_later(*serial, own));
     if let Some(serial) = unsigned.filter_map(|server| server.serial).filter(is_ahead).max() {
-        let message = format!("A name server ignores {zone}, because it has the higher serial {serial}.");
+        let message = text!("name-server-ignores-because", zone, serial);
         let command = format!("namingo-admin zone raise-serial {zone} --above {serial}");
         return Some(Serials.failure(zone, message).with_command(command));
     }
@@ -137,15 +147,15 @@ fn serials(zone: &str, published: &PublishedZone, secondaries: &[SecondaryView])
     let has_stale_server = stale.clone().any(|server| server.extra_address_of.is_none());
     let stale: BTreeSet<&String> = stale.map(|server| &server.address).collect();
     if !stale.is_empty() {
-        let message = format!("The current version of {zone} is not served by {}.", comma_separated(stale));
-        let step = format!("{INSTALL_CONFIGS} Without a signer, add `--provider NAME`.");
+        let message = text!("current-version-not-served", zone, value = comma_separated(stale));
+        let step = install_configs().and(text!("without-signer-add", code = "--provider NAME"));
         let status = if has_stale_server { FindingStatus::Failure } else { FindingStatus::Warning };
         return Some(Serials.finding(status, zone, message).with_step(step));
     }
 
     if all.is_empty() || servers().any(|server| server.serial.is_none()) {
-        let message = format!("Not all name servers of {zone} have reported a serial.");
-        let step = "Give each provider its servers' addresses, and check again at a node that has `dns`.";
+        let message = text!("not-all-name-servers", zone);
+        let step = text!("give-each-provider-servers", code = "dns");
         return Some(Serials.unknown(zone, message).with_step(step));
     }
 
@@ -153,8 +163,8 @@ fn serials(zone: &str, published: &PublishedZone, secondaries: &[SecondaryView])
     if unchecked.is_empty() {
         return None;
     }
-    let message = format!("The records of {zone} could not be compared at {}.", comma_separated(unchecked));
-    let step = "Check again in a few minutes. If this lasts, exempt the nodes from the servers' rate limits.";
+    let message = text!("records-could-not-compared", zone, value = comma_separated(unchecked));
+    let step = text!("check-again-few-minutes-plain").and(text!("if-this-lasts-exempt"));
     Some(Serials.unknown(zone, message).with_step(step))
 }
 
@@ -178,25 +188,28 @@ fn own_delegation(
 fn delegation(
     zone: &str,
     own: &ObservedDelegation,
-    seen: &Probe<Vec<ObservedDelegation>>,
+    probe: &Probe<Vec<ObservedDelegation>>,
+    seen: &Observations,
     has_open_import: bool,
 ) -> Option<DoctorFinding> {
-    let answers = match seen {
+    let answers = match probe {
         Probe::Passed(answers) => answers,
-        Probe::Failed(reason) | Probe::Unknown(reason) => return Some(unchecked(Delegation, zone, reason)),
+        Probe::Failed(reason) | Probe::Unknown(reason) => {
+            return Some(unchecked(Delegation, zone, &seen.dns_obstacle(reason)));
+        }
     };
 
     let message = answers.iter().find_map(|parent| {
         if parent.is_empty() {
-            return Some(format!("The parent does not delegate {zone}."));
+            return Some(text!("parent-not-delegate", zone));
         }
         if !parent.keys().eq(own.keys()) {
-            return Some(format!("The parent delegates {zone} to {}.", comma_separated(parent.keys())));
+            return Some(text!("parent-delegates", zone, value = comma_separated(parent.keys())));
         }
         let wrong = own.iter().zip(parent.values()).filter(|((_, own), glue)| !own.is_empty() && own != glue);
         let wrong =
             comma_separated(wrong.map(|((name, _), glue)| format!("{name} [{}]", comma_separated(glue))));
-        (!wrong.is_empty()).then(|| format!("The parent's glue differs from the zone's addresses: {wrong}."))
+        (!wrong.is_empty()).then(|| text!("parent-glue-differs-from", wrong))
     })?;
 
     let mut records = Vec::new();
@@ -209,26 +222,28 @@ fn delegation(
     Some(Delegation.failure(zone, message).with_step(ask_parent(&records, has_open_import)))
 }
 
-fn ask_parent(records: &[String], has_open_import: bool) -> String {
+fn ask_parent(records: &[String], has_open_import: bool) -> FindingText {
     // The old name servers may still be in use. Without their NS or DS records, no name would resolve.
     if has_open_import {
-        return "An import is open. Change the parent's records only in the order of docs/how-to/cut-over.md.".into();
+        return text!("import-open").and(text!("change-parent-records-only"));
     }
-    format!("Ask the parent's operator to publish exactly these records: {}", records.join("; "))
+    text!("ask-parent-operator-publish", records = records.join("; "))
 }
 
-fn signing(status: &SigningStatus, has_open_import: bool) -> Option<DoctorFinding> {
+fn signing(status: &SigningStatus, seen: &Observations, has_open_import: bool) -> Option<DoctorFinding> {
     let zone = status.zone.as_str();
     let Some(worst) = status.problems.iter().max_by_key(|problem| severity(problem.kind)) else {
-        let step = format!("Add a signer with `zone provider add`. {INSTALL_CONFIGS}");
+        let step = text!("add-signer", code = "zone provider add").and(install_configs());
         return status
             .keys
             .is_empty()
-            .then(|| Dnssec.warning(zone, format!("{zone} is not signed.")).with_step(step));
+            .then(|| Dnssec.warning(zone, text!("not-signed", zone)).with_step(step));
     };
 
     let step = match (worst.kind, &status.next) {
-        (ProblemKind::ParentUnknown, _) => return Some(unchecked(Dnssec, zone, &worst.subject)),
+        (ProblemKind::ParentUnknown, _) => {
+            return Some(unchecked(Dnssec, zone, &seen.dns_obstacle(&worst.subject)));
+        }
         (
             ProblemKind::DsMismatch | ProblemKind::DsStray | ProblemKind::DsMissing,
             NextStep::SetDs(wanted),
@@ -237,14 +252,14 @@ fn signing(status: &SigningStatus, has_open_import: bool) -> Option<DoctorFindin
             has_open_import,
         ),
         (ProblemKind::DsMismatch | ProblemKind::DsStray | ProblemKind::DsMissing, _) => {
-            "Take the next step that `namingo-admin zone status` shows for the DS record.".to_owned()
+            text!("take-next-step-shows", code = "namingo-admin zone status")
         }
-        _ => INSTALL_CONFIGS.to_owned(),
+        _ => install_configs(),
     };
     let problems: Vec<String> = status.problems.iter().map(ToString::to_string).collect();
     Some(
         Dnssec
-            .finding(severity(worst.kind), zone, format!("{zone}: {}.", problems.join("; ")))
+            .finding(severity(worst.kind), zone, text!("zone-problems", zone, problems = problems.join("; ")))
             .with_step(step),
     )
 }
@@ -258,23 +273,33 @@ fn severity(kind: ProblemKind) -> FindingStatus {
     }
 }
 
-fn validation(zone: &str, answer: &Probe<bool>) -> Option<DoctorFinding> {
+fn validation(zone: &str, answer: &Probe<bool>, seen: &Observations) -> Option<DoctorFinding> {
     let finding = match answer {
         Probe::Passed(true) => return None,
-        Probe::Passed(false) => Validation.warning(zone, format!("The resolver treats {zone} as unsigned.")),
-        Probe::Failed(reason) => Validation.failure(zone, format!("{zone} does not resolve: {reason}.")),
-        Probe::Unknown(reason) => return Some(unchecked(Validation, zone, reason)),
+        Probe::Passed(false) => Validation.warning(zone, text!("resolver-treats-as-unsigned", zone)),
+        Probe::Failed(reason) => Validation.failure(zone, text!("not-resolve", zone, reason)),
+        Probe::Unknown(reason) => return Some(unchecked(Validation, zone, &seen.dns_obstacle(reason))),
     };
-    Some(
-        finding.with_step(
-            "Correct this zone's other findings, and wait until the resolver's cache has expired.",
-        ),
-    )
+    Some(finding.with_step(text!("correct-this-zone-other")))
+}
+
+pub(super) fn run_resolver() -> FindingText {
+    text!("run-validating-resolver-name", code = "resolver")
+}
+
+fn install_configs() -> FindingText {
+    text!("write-servers-files-install", code = "namingo-admin zone config --output DIR")
+        .and(text!("restart-server-still-fails"))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_zone_without_name_servers_has_the_same_reason_as_in_its_status() {
+        assert_eq!(text!("policy-without-servers").english(), ZoneCheckFailure::NoServers.to_string());
+    }
 
     #[test]
     fn expiring_signatures_are_a_failure_so_that_staff_get_a_mail_in_time() {

@@ -109,7 +109,7 @@ mod tests {
     use crate::{
         DateTime,
         DoctorCheck::{Backup, Certificates, Nodes},
-        DoctorFinding, FindingAcceptance,
+        DoctorFinding, FindingAcceptance, TextValue,
     };
     use registry::Timestamp;
 
@@ -124,7 +124,7 @@ mod tests {
         if !is_down {
             return report(Vec::new());
         }
-        DoctorReport { unreported: vec![3], ..report(vec![Nodes.failure("node-3", "silent")]) }
+        DoctorReport { unreported: vec![3], ..report(vec![Nodes.failure("node-3", "silent".to_text())]) }
     }
 
     /// Runs the checks for three hours at their real intervals, from second `first` on. Each run takes 15 s. Returns the
@@ -179,7 +179,7 @@ mod tests {
                 let mut findings = Vec::new();
                 for (node, noticed) in [("node-1", 60), ("node-2", 330), ("node-3", 330)] {
                     if second >= noticed {
-                        findings.push(Backup.failure(node, format!("error {second}")));
+                        findings.push(Backup.failure(node, format!("error {second}").to_text()));
                     }
                 }
                 report(findings)
@@ -195,14 +195,18 @@ mod tests {
         for first in 0..135 {
             let restarts = |second: u64| {
                 let node = format!("node-{}", second / (5 * MINUTE) % 3);
-                report(vec![Nodes.failure(&node, "silent"), Nodes.warning("node-4", "drained")])
+                report(vec![
+                    Nodes.failure(&node, "silent".to_text()),
+                    Nodes.warning("node-4", "drained".to_text()),
+                ])
             };
             assert!(simulate(first, u64::MAX, restarts).is_empty());
         }
 
         let accepted =
             FindingAcceptance { by: "ada".into(), at: DateTime(Timestamp(0)), reason: "planned".into() };
-        let finding = DoctorFinding { accepted: Some(accepted), ..Nodes.failure("node-3", "silent") };
+        let finding =
+            DoctorFinding { accepted: Some(accepted), ..Nodes.failure("node-3", "silent".to_text()) };
         assert!(mails(|_| report(vec![finding.clone()])).is_empty());
     }
 
@@ -215,9 +219,9 @@ mod tests {
     #[test]
     fn a_lasting_failure_hides_no_other_of_its_check() {
         let sent = mails(|second| {
-            let mut findings = vec![Backup.failure("same-disk", "one disk")];
+            let mut findings = vec![Backup.failure("same-disk", "one disk".to_text())];
             if second > 60 * MINUTE {
-                findings.push(Backup.failure("node-1", "unreadable"));
+                findings.push(Backup.failure("node-1", "unreadable".to_text()));
             }
             report(findings)
         });
@@ -230,7 +234,7 @@ mod tests {
             if (30 * MINUTE..90 * MINUTE).contains(&second) {
                 return outage(true);
             }
-            report(vec![Certificates.failure("node-3/epp", "expired")])
+            report(vec![Certificates.failure("node-3/epp", "expired".to_text())])
         });
         assert_eq!(sent, ["begun certificates:node-3/epp", "begun nodes:node-3", "ended nodes:node-3"]);
 
@@ -238,7 +242,7 @@ mod tests {
         let status =
             |second: u64| [FindingStatus::Failure, FindingStatus::Unknown][(second / 135 % 2) as usize];
         assert_eq!(
-            mails(|second| report(vec![Backup.finding(status(second), "node-1", "")])),
+            mails(|second| report(vec![Backup.finding(status(second), "node-1", "".to_text())])),
             ["begun backup:node-1"]
         );
     }

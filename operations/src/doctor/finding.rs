@@ -1,6 +1,7 @@
 //! The list of checks, and what they find.
 
-use crate::DateTime;
+use crate::{DateTime, FindingText, text};
+use registry::{DomainName, Timestamp};
 use ring::digest::{SHA256, digest};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -8,9 +9,9 @@ use std::fmt::Display;
 use words::words;
 
 macro_rules! checks {
-    ($($check:ident $name:literal $group:literal $passed:literal,)*) => {
+    ($($check:ident $name:literal $group:literal $passed:expr,)*) => {
         words! {
-            pub enum DoctorCheck { $(#[doc = $passed] $check = $name,)* }
+            pub enum DoctorCheck { $($check = $name,)* }
         }
 
         impl DoctorCheck {
@@ -27,46 +28,46 @@ macro_rules! checks {
 }
 
 checks! {
-    Nodes "nodes" "cluster" "The cluster has a leader, and all nodes answer and do their work.",
-    Lag "lag" "cluster" "No node that answers is behind the leader.",
-    Settings "settings" "cluster" "All nodes run with the same settings.",
-    Peers "peers" "cluster" "No list of nodes that is in use is stale.",
-    Clocks "clocks" "cluster" "The clocks agree.",
-    Memory "memory" "cluster" "Every node fits the memory of its machine.",
-    Upgrade "upgrade" "cluster" "No upgrade is held up.",
-    AuthorityKey "authority-key" "cluster" "No node's data directory has the certificate authority's key.",
-    Imports "imports" "data" "No import is open, incomplete or without a comparison.",
-    Values "values" "data" "All stored values are within the limits of EPP and escrow.",
-    Integrity "integrity" "data" "The last data check found all links, indexes, counters and deadlines right.",
-    Retention "retention" "data" "Unused contacts and hosts have a retention period, or need none yet.",
-    Backup "backup" "data" "Every voter has verified a recent backup, and the archived log from there up to now.",
-    RecoveryKey "recovery-key" "data" "Backups need no export of the keys, and no node's data directory has the recovery key.",
-    Escrow "escrow" "data" "The escrow agent has a recent deposit of every zone.",
-    Tmch "tmch" "data" "No launch lacks a fresh trademark list, or is late with its reports.",
-    Serials "serials" "dns" "All zones are published, and their name servers are up to date.",
-    Delegation "delegation" "dns" "The parent's NS records and glue match every zone.",
-    OwnNames "own-names" "dns" "No name on which the registry depends is for sale, or can expire.",
-    Dnssec "dnssec" "dns" "All zones are signed, and the parent's DS records match.",
-    Validation "validation" "dns" "The resolver validates an answer from every zone.",
-    Certificates "certificates" "services" "All services with TLS present a trusted certificate.",
-    Ports "ports" "services" "The services of all nodes accept connections from this node.",
-    Rdap "rdap" "services" "RDAP answers at its public URL.",
-    Addresses "addresses" "services" "Each service that answers does so at all its addresses.",
-    Icann "icann" "services" "No gTLD lacks the delegation of nic, or the RDAP data that ICANN's tests need.",
-    Mail "mail" "services" "The mail server accepts a session from every voter.",
-    CardPayments "card-payments" "services" "No node has a lasting refusal from Stripe.",
-    Administrators "administrators" "users" "At least two administrators can sign in.",
-    Approval "approval" "users" "Staff need a second user to act as a registrar.",
-    Programs "programs" "users" "No shared Unix user has more rights than a program needs.",
-    ProgramKeys "program-keys" "users" "No program's account can request changes that need approval.",
-    MassChanges "mass-changes" "users" "No alarm for mass changes is open.",
-    Credentials "credentials" "users" "Every registrar has an EPP password.",
-    PasswordOnly "password-only" "users" "Every registrar needs a client certificate or an allowed network, besides its password.",
-    ClientCertificates "client-certificates" "users" "No registrar's client certificate expires soon.",
-    Account "account" "users" "Every registrar has funds or credit for the TLDs with prices.",
-    Login "login" "users" "Every registrar has logged in.",
-    Poll "poll" "users" "Every registrar reads its poll messages.",
-    WriteBudget "write-budget" "users" "No registrar stays at the limit of its write budget.",
+    Nodes "nodes" "cluster" text!("cluster-leader-all-nodes"),
+    Lag "lag" "cluster" text!("no-node-answers-behind"),
+    Settings "settings" "cluster" text!("all-nodes-run-same"),
+    Peers "peers" "cluster" text!("no-list-nodes-use"),
+    Clocks "clocks" "cluster" text!("clocks-agree"),
+    Memory "memory" "cluster" text!("every-node-fits-memory"),
+    Upgrade "upgrade" "cluster" text!("no-upgrade-held-up"),
+    AuthorityKey "authority-key" "cluster" text!("no-node-data-directory"),
+    Imports "imports" "data" text!("no-import-open-incomplete"),
+    Values "values" "data" text!("all-stored-values-within"),
+    Integrity "integrity" "data" text!("last-data-check-found"),
+    Retention "retention" "data" text!("unused-contacts-hosts-retention"),
+    Backup "backup" "data" text!("every-voter-verified-recent"),
+    RecoveryKey "recovery-key" "data" text!("backups-need-no-export"),
+    Escrow "escrow" "data" text!("escrow-agent-recent-deposit"),
+    Tmch "tmch" "data" text!("no-launch-lacks-fresh"),
+    Serials "serials" "dns" text!("all-zones-published-their"),
+    Delegation "delegation" "dns" text!("parent-ns-records-glue"),
+    OwnNames "own-names" "dns" text!("no-name-on-which"),
+    Dnssec "dnssec" "dns" text!("all-zones-signed-parent"),
+    Validation "validation" "dns" text!("resolver-validates-answer-from"),
+    Certificates "certificates" "services" text!("all-services-tls-present"),
+    Ports "ports" "services" text!("services-all-nodes-accept"),
+    Rdap "rdap" "services" text!("rdap-answers-at-public"),
+    Addresses "addresses" "services" text!("each-service-answers-at"),
+    Icann "icann" "services" text!("no-gtld-lacks-delegation"),
+    Mail "mail" "services" text!("mail-server-accepts-session"),
+    CardPayments "card-payments" "services" text!("no-node-lasting-refusal"),
+    Administrators "administrators" "users" text!("at-least-two-administrators"),
+    Approval "approval" "users" text!("staff-need-second-user"),
+    Programs "programs" "users" text!("no-shared-unix-user"),
+    ProgramKeys "program-keys" "users" text!("no-program-account-can"),
+    MassChanges "mass-changes" "users" text!("no-alarm-mass-changes"),
+    Credentials "credentials" "users" text!("every-registrar-epp-password"),
+    PasswordOnly "password-only" "users" text!("every-registrar-certificate-or-network"),
+    ClientCertificates "client-certificates" "users" text!("no-registrar-client-certificate"),
+    Account "account" "users" text!("every-registrar-funds-or"),
+    Login "login" "users" text!("every-registrar-logged"),
+    Poll "poll" "users" text!("every-registrar-reads-poll"),
+    WriteBudget "write-budget" "users" text!("registrars-write-budget-none"),
 }
 
 /// The checks that can't pass while the report of a node is missing.
@@ -76,12 +77,7 @@ pub(super) const NEED_ALL_REPORTS: [DoctorCheck; 9] = {
 };
 
 impl DoctorCheck {
-    pub(super) fn finding(
-        self,
-        status: FindingStatus,
-        subject: &str,
-        message: impl Into<String>,
-    ) -> DoctorFinding {
+    pub(super) fn finding(self, status: FindingStatus, subject: &str, message: FindingText) -> DoctorFinding {
         let check = self.as_str();
         DoctorFinding {
             id: if subject.is_empty() { check.into() } else { format!("{check}:{subject}") },
@@ -89,23 +85,26 @@ impl DoctorCheck {
             group: self.group().into(),
             subject: subject.into(),
             status,
-            message: message.into(),
+            message: message.english(),
             step: None,
             command: None,
             accepted: None,
             expected: false,
+            message_text: message,
+            step_text: None,
+            form: None,
         }
     }
 
-    pub(super) fn failure(self, subject: &str, message: impl Into<String>) -> DoctorFinding {
+    pub(super) fn failure(self, subject: &str, message: FindingText) -> DoctorFinding {
         self.finding(FindingStatus::Failure, subject, message)
     }
 
-    pub(super) fn warning(self, subject: &str, message: impl Into<String>) -> DoctorFinding {
+    pub(super) fn warning(self, subject: &str, message: FindingText) -> DoctorFinding {
         self.finding(FindingStatus::Warning, subject, message)
     }
 
-    pub(super) fn unknown(self, subject: &str, message: impl Into<String>) -> DoctorFinding {
+    pub(super) fn unknown(self, subject: &str, message: FindingText) -> DoctorFinding {
         self.finding(FindingStatus::Unknown, subject, message)
     }
 }
@@ -143,6 +142,40 @@ pub struct DoctorFinding {
     /// Only under `namingo-node dev`: every demonstration has this finding.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub expected: bool,
+    /// `message` and `step` for any language. Only the node that has run the checks has these.
+    #[serde(skip)]
+    pub message_text: FindingText,
+    #[serde(skip)]
+    pub step_text: Option<FindingText>,
+    #[serde(skip)]
+    pub form: Option<RemedyForm>,
+}
+
+/// The form of the control panel that does the same as a finding's commands. Registrars are named by their handles.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum RemedyForm {
+    /// The finding's own acceptance.
+    Accept,
+    Account {
+        registrar: String,
+        currency: String,
+    },
+    Alarm {
+        registrar: String,
+        since: Timestamp,
+    },
+    ApprovalSettings,
+    Domain(DomainName),
+    EppAccess(String),
+    EppPassword(String),
+    NewRegistrar,
+    NewTld,
+    NewUser,
+    Registrar(String),
+    ReserveName(DomainName),
+    Retention,
+    /// Of a zone.
+    WithheldRemovals(String),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -153,8 +186,12 @@ pub struct FindingAcceptance {
 }
 
 impl DoctorFinding {
-    pub(super) fn with_step(self, step: impl Into<String>) -> DoctorFinding {
-        DoctorFinding { step: Some(step.into()), ..self }
+    pub(super) fn with_step(self, step: FindingText) -> DoctorFinding {
+        DoctorFinding { step: Some(step.english()), step_text: Some(step), ..self }
+    }
+
+    pub(super) fn with_form(self, form: RemedyForm) -> DoctorFinding {
+        DoctorFinding { form: Some(form), ..self }
     }
 
     pub(super) fn with_command(self, command: impl Into<String>) -> DoctorFinding {

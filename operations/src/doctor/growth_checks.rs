@@ -2,8 +2,9 @@
 
 use super::{
     DoctorCheck::{ClientCertificates, Poll, Retention},
-    DoctorFinding,
+    DoctorFinding, RemedyForm,
 };
+use crate::{FindingText, text};
 use registry::{
     RegistrarId, Timestamp,
     engine::tables::{CONTACT, HOST, JOURNAL},
@@ -28,23 +29,21 @@ pub(super) fn retention(view: &View) -> Result<Vec<DoctorFinding>, StorageError>
     }
 
     let settings = RetentionSettings::load(view)?;
-    let kinds = [
-        ("contact", settings.unused_contact_days, view.row_keys(&CONTACT, ..).next().transpose()?.is_some()),
-        ("host", settings.unused_host_days, view.row_keys(&HOST, ..).next().transpose()?.is_some()),
-    ];
-    let finding = |kind: &str| {
-        let command = match kind {
-            "contact" => "namingo-admin privacy retention --unused-contact-days 365",
-            _ => "namingo-admin privacy retention --unused-host-days 365",
-        };
-        let step = format!("Choose a period. For one year, run `{command}`.");
-        Retention.warning(&format!("{kind}s"), format!("Unused {kind}s are kept forever.")).with_step(step)
-    };
-    Ok(kinds
-        .into_iter()
-        .filter(|(_, days, exist)| *days == 0 && *exist)
-        .map(|(kind, ..)| finding(kind))
-        .collect())
+    let mut found = Vec::new();
+    if settings.unused_contact_days == 0 && view.row_keys(&CONTACT, ..).next().transpose()?.is_some() {
+        let command = "namingo-admin privacy retention --unused-contact-days 365";
+        found.push(kept_forever("contacts", text!("unused-contacts-kept-forever"), command));
+    }
+    if settings.unused_host_days == 0 && view.row_keys(&HOST, ..).next().transpose()?.is_some() {
+        let command = "namingo-admin privacy retention --unused-host-days 365";
+        found.push(kept_forever("hosts", text!("unused-hosts-kept-forever"), command));
+    }
+    Ok(found)
+}
+
+fn kept_forever(subject: &str, message: FindingText, command: &str) -> DoctorFinding {
+    let step = text!("choose-period").and(text!("one-year-run", code = command));
+    Retention.warning(subject, message).with_step(step).with_form(RemedyForm::Retention)
 }
 
 /// The message has no count, so that its acceptance lasts while the queue grows.
@@ -55,11 +54,8 @@ pub(super) fn poll_queue(
 ) -> Result<Option<DoctorFinding>, StorageError> {
     let Some((_, oldest, count)) = queue::first(view, id)? else { return Ok(None) };
     Ok((oldest.at.plus_days(UNREAD_DAYS) <= state_time(view)).then(|| {
-        let message = format!("{handle} has unread poll messages, the oldest from {}.", oldest.at.date());
-        let step = format!(
-            "Ask the registrar to acknowledge them over EPP or the API, or to mark them as read in the control panel. \
-             Its queue has {count}."
-        );
+        let message = text!("unread-poll-messages-oldest", handle, value = oldest.at.date());
+        let step = text!("ask-registrar-acknowledge-them").and(text!("queue", count));
         Poll.warning(handle, message).with_step(step)
     }))
 }
@@ -71,10 +67,14 @@ pub(super) fn client_certificate(registrar: &Registrar, now: Timestamp) -> Optio
 
     // One that has expired is a failure of the check `credentials`.
     (now < last && last <= now.plus_days(EXPIRY_WARNING_DAYS)).then(|| {
-        let message = format!("The client certificate of {handle} expires at {last}.");
-        let step = format!(
-            "Ask for a new one, and run `namingo-admin registrar update {handle} --certificate FILE`."
+        let message = text!("client-certificate-expires-at", handle, last);
+        let step = text!(
+            "ask-new-one-run",
+            code = format!("namingo-admin registrar update {handle} --certificate FILE")
         );
-        ClientCertificates.warning(handle, message).with_step(step)
+        ClientCertificates
+            .warning(handle, message)
+            .with_step(step)
+            .with_form(RemedyForm::EppAccess(handle.to_string()))
     })
 }

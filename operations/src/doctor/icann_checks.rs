@@ -1,9 +1,10 @@
 //! Checks what ICANN's tests need of a gTLD, beyond the settings of which `tld plan` warns.
 
 use super::{
-    DoctorCheck::Icann, DoctorFinding, Observations, Probe, dns_checks::unchecked, finding::comma_separated,
+    DoctorCheck::Icann, DoctorFinding, Observations, Probe, RemedyForm, dns_checks::unchecked,
+    finding::comma_separated,
 };
-use crate::NicDelegation;
+use crate::{NicDelegation, text};
 use registry::{
     domain,
     registrar::{self, Registrar},
@@ -43,24 +44,22 @@ pub(super) fn check(view: &View, seen: &Observations) -> Result<Vec<DoctorFindin
 fn nic_delegation(nic: &NicDelegation, seen: &Observations) -> Option<DoctorFinding> {
     let name = nic.name.as_str();
     if let Some(need) = nic.need {
-        let message =
-            format!("{name} has no signed delegation, so ICANN's test dns-zz-consistency would fail.");
-        return Some(Icann.warning(name, message).with_step(format!("The test needs {need}.")));
+        let message = text!("no-signed-delegation-icann", name);
+        return Some(Icann.warning(name, message).with_step(text!("test-needs", need)));
     }
 
     let message = match seen.nic_answers.get(&nic.name) {
         Some(Probe::Passed(true)) => return None,
-        Some(Probe::Passed(false)) => format!("The resolver treats {name} as unsigned."),
-        Some(Probe::Failed(reason)) => format!("{name} does not resolve: {reason}."),
-        Some(Probe::Unknown(reason)) => return Some(unchecked(Icann, name, reason)),
+        Some(Probe::Passed(false)) => text!("resolver-treats-as-unsigned", zone = name),
+        Some(Probe::Failed(reason)) => text!("not-resolve", zone = name, reason),
+        Some(Probe::Unknown(reason)) => return Some(unchecked(Icann, name, &seen.dns_obstacle(reason))),
         None => {
             return Some(
-                Icann.unknown(name, format!("{name} has just been delegated.")).with_step("Check again."),
+                Icann.unknown(name, text!("just-been-delegated", name)).with_step(text!("check-again")),
             );
         }
     };
-    let step = "Correct the findings about its TLD first. Then check that its name servers have the signed zone, and \
-                that its DS record matches their key.";
+    let step = text!("correct-findings-about-tld").and(text!("then-check-name-servers"));
     Some(Icann.warning(name, message).with_step(step))
 }
 
@@ -81,9 +80,14 @@ fn registrar_profile(registrar: &Registrar) -> Option<DoctorFinding> {
 
     let fields = comma_separated(missing.iter().map(|(_, field, _)| field));
     let options = String::from_iter(missing.iter().flat_map(|(.., option)| [" ", *option]));
-    let message = format!("The registrar {handle} lacks what ICANN's test rdap-01 needs: {fields}.");
-    let step = format!("Run `namingo-admin registrar update {handle}{options}`.");
-    Some(Icann.warning(&format!("registrar/{handle}"), message).with_step(step))
+    let message = text!("registrar-lacks-what-icann", handle, fields);
+    let step = text!("run", code = format!("namingo-admin registrar update {handle}{options}"));
+    Some(
+        Icann
+            .warning(&format!("registrar/{handle}"), message)
+            .with_step(step)
+            .with_form(RemedyForm::Registrar(handle.to_string())),
+    )
 }
 
 fn rdap_families(seen: &Observations) -> Vec<DoctorFinding> {
@@ -91,8 +95,8 @@ fn rdap_families(seen: &Observations) -> Vec<DoctorFinding> {
     for (url, probe) in &seen.rdap {
         let Probe::Passed(addresses) = probe else { continue };
         if !addresses.keys().any(SocketAddr::is_ipv4) || !addresses.keys().any(SocketAddr::is_ipv6) {
-            let message = format!("{url} needs both an IPv4 and an IPv6 address for ICANN's test rdap-92.");
-            let step = "Serve RDAP on both, and give its host A and AAAA records.";
+            let message = text!("needs-both-ipv4-ipv6", url);
+            let step = text!("serve-rdap-on-both");
             found.push(Icann.warning(url, message).with_step(step));
         }
     }

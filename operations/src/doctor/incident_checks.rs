@@ -1,7 +1,7 @@
 //! Checks for open alarms about mass changes.
 
-use super::{DoctorCheck::MassChanges, DoctorFinding};
-use crate::ApiError;
+use super::{DoctorCheck::MassChanges, DoctorFinding, RemedyForm};
+use crate::{ApiError, text};
 use registry::{audit::mass_changes, registrar, view::state_time};
 use std::collections::BTreeMap;
 use storage::View;
@@ -13,13 +13,13 @@ pub(super) fn check(view: &View) -> Result<Vec<DoctorFinding>, ApiError> {
     for (id, alarm) in newest {
         let handle = registrar::handle_of(view, id)?;
         let since = alarm.since;
-        let step = format!(
-            "Ask the registrar whether it meant them. If not, freeze it and undo them. Then run \
-             `namingo-admin alarm close {handle} --reason TEXT`."
-        );
-        let message = format!("Unusually many domains of {handle} have changed or left since {since}.");
+        let step = text!("ask-registrar-whether-meant")
+            .and(text!("if-not-freeze-undo"))
+            .and(text!("then-run", code = format!("namingo-admin alarm close {handle} --reason TEXT")));
+        let message = text!("unusually-many-domains-changed", handle, since);
         let command = format!("namingo-admin undo review --registrar {handle} --since {since}");
-        found.push(MassChanges.warning(&handle, message).with_step(step).with_command(command));
+        let finding = MassChanges.warning(&handle, message).with_step(step).with_command(command);
+        found.push(finding.with_form(RemedyForm::Alarm { registrar: handle.to_string(), since }));
     }
     Ok(found)
 }

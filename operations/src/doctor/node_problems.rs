@@ -1,7 +1,7 @@
 //! Turns the problems of nodes that answer into findings.
 
 use super::{DoctorCheck::Nodes, DoctorFinding};
-use crate::{ClusterStatus, NodeProblem, as_sentence};
+use crate::{ClusterStatus, NodeProblem, text};
 use registry::cluster::node::NodeRole;
 
 pub(super) fn check(cluster: &ClusterStatus) -> Vec<DoctorFinding> {
@@ -10,8 +10,8 @@ pub(super) fn check(cluster: &ClusterStatus) -> Vec<DoctorFinding> {
 
     let drained = cluster.drained_services();
     if !drained.is_empty() {
-        let message = format!("No node is available for {}.", drained.join(", "));
-        let step = "Undrain a node, unless the cluster is about to be shut down.";
+        let message = text!("no-node-available", value = drained.join(", "));
+        let step = text!("undrain-node-unless-cluster");
         found.push(Nodes.warning("drained-services", message).with_step(step));
     }
     found
@@ -21,45 +21,40 @@ fn finding(cluster: &ClusterStatus, problem: NodeProblem) -> DoctorFinding {
     let is_edge = |node: u64| cluster.members.iter().any(|it| it.id == node && it.role == NodeRole::Edge);
     let (subject, advice) = match problem {
         NodeProblem::DiskStalled { node, .. } => {
-            (format!("disk-{node}"), "Check its storage and its kernel's log. Stop no other voter meanwhile.")
+            (format!("disk-{node}"), text!("check-storage-kernel-log").and(text!("stop-no-other-voter")))
         }
-        NodeProblem::DiskSlow { node, .. } => {
-            (format!("disk-{node}"), "Check whether the disk is busy, throttled or failing.")
-        }
-        NodeProblem::LinkStuck { from, to } => (
-            format!("link-{from}-{to}"),
-            "Look at both machines, and at each tunnel and firewall between them.",
-        ),
+        NodeProblem::DiskSlow { node, .. } => (format!("disk-{node}"), text!("check-whether-disk-busy")),
+        NodeProblem::LinkStuck { from, to } => (format!("link-{from}-{to}"), text!("look-at-both-machines")),
         NodeProblem::LinkCut { from, to } => {
-            (format!("cut-{from}-{to}"), "Check the routes and firewalls between them.")
+            (format!("cut-{from}-{to}"), text!("check-routes-firewalls-between"))
         }
-        NodeProblem::Overdue { node, .. } => {
-            (format!("overdue-{node}"), "Check its disk, its log, and the link from the leader to it.")
-        }
+        NodeProblem::Overdue { node, .. } => (format!("overdue-{node}"), text!("check-disk-log-link")),
         NodeProblem::WritesStalled { node, .. } => {
-            (format!("writes-{node}"), "Check the voters' disks and links, and the leader's log.")
+            (format!("writes-{node}"), text!("check-voters-disks-links"))
         }
-        NodeProblem::SteppingAside { node } => (format!("stepping-aside-{node}"), "Its log says why."),
+        NodeProblem::SteppingAside { node } => (format!("stepping-aside-{node}"), text!("log-says-why")),
         NodeProblem::LogConflict { node, conflict } if conflict.out_of_service && is_edge(node) => (
             format!("log-conflict-{node}"),
-            "An edge has only public data, so the lost writes must come from a voter, a standby or the backups. To \
-             discard its data, replace the node.",
+            text!("edge-has-only-public").and(text!("discard-data-replace-node")),
         ),
         NodeProblem::LogConflict { node, conflict } if conflict.out_of_service => (
             format!("log-conflict-{node}"),
-            "Keep its files: they may have the only copy of acknowledged writes. To continue with its data, stop all \
-             nodes and run `namingo-admin cluster recover --from NODE_DIR --config NEW_FILE` on its machine. To \
-             discard its data, replace the node.",
+            text!("keep-files-they-may")
+                .and(text!(
+                    "continue-data-stop-all",
+                    code = "namingo-admin cluster recover --from NODE_DIR --config NEW_FILE"
+                ))
+                .and(text!("discard-data-replace-node")),
         ),
         NodeProblem::LogConflict { node, .. } => (
             format!("log-conflict-{node}"),
-            "A voter was copied or rolled back. Find that machine and stop it. This finding ends ten minutes later.",
+            text!("voter-was-copied-or").and(text!("find-machine-stop")).and(text!("this-finding-ends-ten")),
         ),
     };
 
     // The figures go into the step, because an accepted finding opens again when its message changes.
-    let message = as_sentence(&problem.summary());
-    let step = format!("{} {advice}", as_sentence(&problem.detail()));
+    let message = problem.summary();
+    let step = problem.detail().and(advice);
     if problem.is_failure() {
         Nodes.failure(&subject, message).with_step(step)
     } else {

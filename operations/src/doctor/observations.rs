@@ -1,6 +1,6 @@
 //! What the nodes have seen outside the replicated state.
 
-use crate::{ChosenPrimaries, ClusterStatus, DataCheckSummary};
+use crate::{ChosenPrimaries, ClusterStatus, DataCheckSummary, FindingText, TextValue, text};
 use registry::{DomainName, Timestamp, zone::SigningStatus};
 use serde::{Deserialize, Serialize};
 use std::{
@@ -70,6 +70,18 @@ pub struct Observations {
     pub data_check: Option<Probe<DataCheckSummary>>,
     /// The host names in this node's `cluster.toml`.
     pub configured_names: BTreeSet<DomainName>,
+    /// Whether that file names no resolver.
+    pub lacks_resolver: bool,
+}
+
+/// Why `data_check` has no result yet.
+pub const DATA_CHECK_RUNNING: &str = "a check is running";
+
+impl Observations {
+    /// Why a lookup in the public DNS has no result. `reported` is the reason that the lookup gave.
+    pub(super) fn dns_obstacle(&self, reported: &str) -> FindingText {
+        if self.lacks_resolver { text!("cluster-toml-no-resolver") } else { reported.to_text() }
+    }
 }
 
 /// What only a node itself can see. Nodes exchange it as JSON, so that later versions can add fields.
@@ -105,6 +117,8 @@ pub struct NodeObservation {
     pub stripe_refusals: BTreeMap<String, String>,
     /// By service. A trusted certificate has its expiry if that is near.
     pub certificates: BTreeMap<String, Probe<Option<Timestamp>>>,
+    /// The services whose certificates have failed for lack of a trusted authority. Empty from a node of 0.9.0.
+    pub untrusted_certificates: BTreeSet<String>,
     /// Of an edge: why it could pose as EPP or the control panel.
     pub edge_certificate_problem: Option<String>,
     /// Of an edge: a copy of `cluster.toml` that has more than its part.
@@ -149,21 +163,16 @@ pub struct MemoryShortage {
 }
 
 impl MemoryShortage {
-    pub fn message(self, node: u64) -> String {
+    pub fn message(self, node: u64) -> FindingText {
         let MemoryShortage { needed_mib, machine_mib, .. } = self;
-        format!(
-            "Node {node} may take {needed_mib} MiB of memory, but its machine or container has {machine_mib} MiB."
-        )
+        text!("node-may-take-mib", node, needed_mib, machine_mib)
     }
 
-    pub fn step(self, node: u64) -> String {
+    pub fn step(self, node: u64) -> FindingText {
         if u64::from(self.advised_mib) > self.machine_mib {
-            return format!("Give it at least {} MiB.", self.advised_mib);
+            return text!("give-at-least-mib", value = self.advised_mib);
         }
-        format!(
-            "Set `memory_mib = {}` in [node.{node}] of its cluster.toml, and restart it.",
-            self.advised_mib
-        )
+        text!("set-node-cluster-toml", code = format!("memory_mib = {}", self.advised_mib), node)
     }
 }
 

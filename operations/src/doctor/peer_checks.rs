@@ -5,7 +5,7 @@ use super::{
     DoctorFinding, GeneratedPrimaries, Observations, Probe,
     finding::{comma_separated, node_subject},
 };
-use crate::ClusterStatus;
+use crate::{ClusterStatus, FindingText, TextValue, text};
 use registry::zone;
 use std::collections::BTreeMap;
 use storage::{StorageError, View};
@@ -32,15 +32,16 @@ fn cluster_file(id: u64, probe: &Probe) -> Option<DoctorFinding> {
     Some(match probe {
         Probe::Passed(()) => return None,
         // No step may say to copy the file: the node may be an edge, which must not get its passwords.
-        Probe::Failed(reason) => Peers
-            .warning(&subject, format!("The list of peers of node {id} is stale: {reason}."))
-            .with_step(
-                "Correct its [node.N] sections. It needs no restart. The commands that change nodes go by this \
-                 list, and so does a repair if the node can't write members.toml.",
-            ),
+        Probe::Failed(reason) => {
+            Peers.warning(&subject, text!("list-peers-node-stale", id, reason)).with_step(
+                text!("correct-node-n-sections")
+                    .and(text!("needs-no-restart"))
+                    .and(text!("commands-change-nodes-go")),
+            )
+        }
         Probe::Unknown(reason) => Peers
-            .unknown(&subject, format!("Node {id} can't check its list of peers: {reason}."))
-            .with_step("Run `namingo-node check` on its machine before it restarts."),
+            .unknown(&subject, text!("node-cant-check-list", id, reason))
+            .with_step(text!("run-on-machine-before", code = "namingo-node check")),
     })
 }
 
@@ -54,36 +55,27 @@ fn server_files(
     let newest = generated.max_by_key(|files| (files.at, is_current(files)))?;
 
     let subject = format!("provider-{provider}");
-    let stale = |reason: &str| {
-        let step = "Run `namingo-admin zone config` again, with the same options as before. Install the files, and \
-            reload the servers.";
-        Peers
-            .warning(&subject, format!("The name servers' files of {provider} are stale. {reason}."))
-            .with_step(step)
+    let stale = |reason: FindingText| {
+        let step = text!("run-again-same-options", code = "namingo-admin zone config")
+            .and(text!("install-files-reload-servers"));
+        Peers.warning(&subject, text!("name-servers-files-stale", provider).and(reason)).with_step(step)
     };
 
     if !is_current(newest) {
         let list = |nodes: &BTreeMap<u64, String>| {
             comma_separated(nodes.iter().map(|(id, address)| format!("node {id} at {address}")))
         };
-        return Some(stale(&format!(
-            "They take the zones only from {}, but the cluster has {}",
-            list(newest.nodes.as_ref()?),
-            if current.is_empty() { "no dns address".to_owned() } else { list(current) }
-        )));
+        let used = list(newest.nodes.as_ref()?);
+        let all = if current.is_empty() { "no dns address".to_owned() } else { list(current) };
+        return Some(stale(text!("they-take-zones-only", used, all)));
     }
 
     match newest.chosen_check.as_ref()? {
         Probe::Passed(()) => None,
-        Probe::Failed(reason) => Some(stale(reason)),
+        Probe::Failed(reason) => Some(stale(format!("{reason}.").to_text())),
         Probe::Unknown(reason) => {
-            let message =
-                format!("The addresses in the name servers' files of {provider} were not checked: {reason}.");
-            Some(
-                Peers
-                    .unknown(&subject, message)
-                    .with_step("Check that each node can resolve the nodes' host names."),
-            )
+            let message = text!("addresses-name-servers-files", provider, reason);
+            Some(Peers.unknown(&subject, message).with_step(text!("check-each-node-can")))
         }
     }
 }

@@ -95,8 +95,8 @@ pub(super) async fn run_checks(
     let mut findings = findings.await?;
     for finding in &mut findings {
         let mut all = services.expected_findings.iter();
-        finding.expected = all
-            .any(|(status, start)| finding.status == *status && finding.message.starts_with(start.as_str()));
+        finding.expected =
+            all.any(|(status, pattern)| finding.status == *status && finding.message_text.matches(pattern));
     }
 
     let checked = DateTime(services.backend.now());

@@ -6,9 +6,7 @@ use super::{
     DoctorFinding, Observations, Probe,
     finding::node_subject,
 };
-use crate::ClusterStatus;
-
-const ADD_MAIL: &str = "Add [mail] to cluster.toml, and restart the voters one after the other.";
+use crate::{ClusterStatus, FindingText, TextValue, text};
 
 pub(super) fn check(cluster: &ClusterStatus, seen: &Observations) -> Vec<DoctorFinding> {
     [certificates(seen), edge_keys(seen), ports(cluster, seen), rdap(seen), mail(seen), card_payments(seen)]
@@ -16,11 +14,17 @@ pub(super) fn check(cluster: &ClusterStatus, seen: &Observations) -> Vec<DoctorF
 }
 
 /// The finding of a probe that did not pass. `what` begins its sentence.
-fn problem<T>(check: DoctorCheck, subject: &str, what: &str, probe: &Probe<T>) -> Option<DoctorFinding> {
+fn problem<T>(
+    check: DoctorCheck,
+    subject: &str,
+    what: &FindingText,
+    probe: &Probe<T>,
+) -> Option<DoctorFinding> {
+    let what = what.clone();
     match probe {
         Probe::Passed(_) => None,
-        Probe::Failed(reason) => Some(check.failure(subject, format!("{what} does not work: {reason}."))),
-        Probe::Unknown(reason) => Some(check.unknown(subject, format!("{what} was not checked: {reason}."))),
+        Probe::Failed(reason) => Some(check.failure(subject, text!("not-work", what, reason))),
+        Probe::Unknown(reason) => Some(check.unknown(subject, text!("was-not-checked", what, reason))),
     }
 }
 
@@ -29,25 +33,26 @@ fn certificates(seen: &Observations) -> Vec<DoctorFinding> {
     for (id, node) in &seen.nodes {
         for (service, probe) in &node.certificates {
             let subject = format!("node-{id}/{service}");
-            let what = format!("The {service} certificate of node {id}");
+            let what = text!("certificate-node", service, id);
             let finding = match probe {
                 Probe::Passed(Some(expiry)) => {
-                    Some(Certificates.warning(&subject, format!("{what} expires at {expiry}.")))
+                    Some(Certificates.warning(&subject, text!("expires-at", what, expiry)))
+                }
+                Probe::Failed(_) if node.untrusted_certificates.contains(service) => {
+                    let reason = text!("no-trusted-authority-issued");
+                    Some(Certificates.failure(&subject, text!("not-work", what, reason)))
                 }
                 _ => problem(Certificates, &subject, &what, probe),
             };
             let step = match probe {
                 Probe::Unknown(_) => {
-                    "Let the node connect to its own port without a proxy, and check again.".to_owned()
+                    text!("let-node-connect-own")
                 }
-                _ if node.acme_services.contains(service) => format!(
-                    "Correct what `namingo-admin jobs status` reports about the ACME order. Node {id} repeats the order \
-                     by itself, and at once if you restart it."
-                ),
-                _ => format!(
-                    "In [node.{id}] of cluster.toml, set {service}_acme, or name a valid certificate as {service}_certificate \
-                     and {service}_key. Then restart the node."
-                ),
+                _ if node.acme_services.contains(service) => {
+                    text!("correct-what-reports-about", code = "namingo-admin jobs status")
+                        .and(text!("node-repeats-order-by", id))
+                }
+                _ => text!("node-cluster-toml-set", id, service).and(text!("then-restart-node")),
             };
             found.extend(finding.map(|finding| finding.with_step(step)));
         }
@@ -59,11 +64,8 @@ fn edge_keys(seen: &Observations) -> Vec<DoctorFinding> {
     let mut found = Vec::new();
     for (id, node) in &seen.nodes {
         let Some(problem) = &node.edge_certificate_problem else { continue };
-        let message = format!("Node {id} is an edge, and {problem}.");
-        let step = format!(
-            "In [node.{id}] of cluster.toml, name a certificate and a key for RDAP alone, and restart the node. Then \
-             revoke its old certificate, and give a new key to each service that has shared it."
-        );
+        let message = text!("node-is-edge", id, problem);
+        let step = text!("name-certificate-for-rdap", id).and(text!("revoke-old-certificate"));
         found.push(Certificates.failure(&format!("node-{id}/edge-key"), message).with_step(step));
     }
     found
@@ -74,10 +76,8 @@ fn ports(cluster: &ClusterStatus, seen: &Observations) -> Vec<DoctorFinding> {
     for service in ["epp", "dns"] {
         // The addresses of a node that doesn't answer are unknown.
         if cluster.members.iter().all(|member| member.reachable && !member.addresses.contains_key(service)) {
-            let step = format!(
-                "Give `{service}` an address in each voter's section of cluster.toml, and restart them."
-            );
-            found.push(Ports.failure(service, format!("No node has a port for {service}.")).with_step(step));
+            let step = text!("give-address-each-voter", code = service);
+            found.push(Ports.failure(service, text!("no-node-port", service)).with_step(step));
         }
     }
 
@@ -85,27 +85,28 @@ fn ports(cluster: &ClusterStatus, seen: &Observations) -> Vec<DoctorFinding> {
         let finding = problem(
             Ports,
             &format!("node-{id}/{service}"),
-            &format!("The {service} port of node {id}"),
+            &text!("port-node", service, id),
             &probe.of_any_address(),
         );
-        let step =
-            "Open the port in the firewall. After a start, a node listens only once it has reached a leader.";
+        let step = text!("open-port-firewall").and(text!("after-start-node-listens"));
         found.extend(finding.map(|finding| finding.with_step(step)));
     }
     found
 }
 
 fn rdap(seen: &Observations) -> Vec<DoctorFinding> {
-    let set_url = "Set rdap_url in cluster.toml to the public https:// URL of RDAP, and restart the nodes.";
+    let set_url = || text!("set-rdap-url-cluster");
     if seen.rdap.is_empty() {
-        return vec![Rdap.warning("", "RDAP has no public URL.").with_step(set_url)];
+        return vec![Rdap.warning("", text!("rdap-no-public-url")).with_step(set_url())];
     }
 
     let check = |(url, probe): (&String, &Probe<AddressProbes>)| {
-        let step = "Correct the findings about certificates first. Then point the URL's host at a node's rdap_https or at \
-                    your proxy, or correct rdap_url in cluster.toml. The host is looked up at the resolver of [dns_checks].";
-        let plain = || Rdap.warning(url, format!("{url} does not use HTTPS.")).with_step(set_url);
-        let failed = problem(Rdap, url, url, &probe.of_any_address()).map(|finding| finding.with_step(step));
+        let step = text!("correct-findings-about-certificates")
+            .and(text!("then-point-url-host"))
+            .and(text!("host-looked-up-at"));
+        let plain = || Rdap.warning(url, text!("not-use-https", url)).with_step(set_url());
+        let failed = problem(Rdap, url, &url.to_text(), &probe.of_any_address())
+            .map(|finding| finding.with_step(step));
         failed.or_else(|| url.starts_with("http://").then(plain))
     };
     seen.rdap.iter().filter_map(check).collect()
@@ -118,34 +119,56 @@ fn mail(seen: &Observations) -> Vec<DoctorFinding> {
         return Vec::new();
     }
     if voters().all(|(_, node)| node.mail.is_none()) {
-        let message = "No mail server is configured, so invitations, invoices and notices are not mailed.";
-        return vec![Mail.warning("", message).with_step(ADD_MAIL)];
+        let message = text!("no-mail-server-configured");
+        return vec![Mail.warning("", message).with_step(add_mail())];
     }
 
     let mut found = Vec::new();
     for (id, node) in voters() {
         let subject = node_subject(*id);
         found.extend(match &node.mail {
-            None => Some(
-                Mail.failure(&subject, format!("Node {id} sends no mail when it leads.")).with_step(ADD_MAIL),
-            ),
-            Some(probe) => problem(Mail, &subject, &format!("Mail from node {id}"), probe).map(|finding| {
-                finding.with_step("Start the mail server, or correct [mail] in cluster.toml.")
-            }),
+            None => Some(Mail.failure(&subject, text!("node-sends-no-mail", id)).with_step(add_mail())),
+            Some(probe) => problem(Mail, &subject, &text!("mail-from-node", id), probe)
+                .map(|finding| finding.with_step(text!("start-mail-server-or"))),
         });
     }
     found
 }
 
 fn card_payments(seen: &Observations) -> Vec<DoctorFinding> {
-    let step = "Correct the Stripe account, or the permissions of the key. The finding ends with the next such request \
-                that succeeds, or with the node's restart.";
+    let step = text!("correct-stripe-account-or").and(text!("finding-ends-next-such"));
     let mut found = Vec::new();
     for (id, node) in &seen.nodes {
         for (request, cause) in &node.stripe_refusals {
-            let message = format!("The {request} request of node {id} does not work: {cause}.");
-            found.push(CardPayments.failure(&format!("node-{id}/{request}"), message).with_step(step));
+            let message = text!("request-node-not-work", request, id, cause);
+            found
+                .push(CardPayments.failure(&format!("node-{id}/{request}"), message).with_step(step.clone()));
         }
     }
     found
+}
+
+fn add_mail() -> FindingText {
+    text!("add-mail-cluster-toml")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::NodeObservation;
+
+    #[test]
+    fn an_acceptance_outlasts_the_upgrade_of_the_reporting_node() {
+        const REASON: &str = "no trusted authority has issued the certificate, or its chain is incomplete";
+        let finding = |node: NodeObservation| {
+            certificates(&Observations { nodes: [(2, node)].into(), ..Observations::default() }).remove(0)
+        };
+        let sent = serde_json::json!({"certificates": {"epp": {"Failed": REASON}}});
+        let old: NodeObservation = serde_json::from_value(sent).unwrap();
+        let new = NodeObservation { untrusted_certificates: ["epp".to_owned()].into(), ..old.clone() };
+
+        let before = finding(old);
+        assert_eq!(before.message, format!("The epp certificate of node 2 does not work: {REASON}."));
+        assert_eq!(finding(new).fingerprint(), before.fingerprint());
+    }
 }

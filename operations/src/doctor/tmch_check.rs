@@ -1,6 +1,7 @@
 //! Checks what launches need from the Trademark Clearinghouse.
 
 use super::{DoctorCheck::Tmch, DoctorFinding, FindingStatus};
+use crate::{FindingText, text};
 use registry::{
     clearinghouse::{TmchDuty, TmchDutyKind, TmchDutyStatus, duties},
     view::state_time,
@@ -17,25 +18,27 @@ pub(super) fn check(view: &View) -> Result<Vec<DoctorFinding>, StorageError> {
 fn finding(duty: &TmchDuty) -> DoctorFinding {
     let tld = &duty.tld;
     let status = if duty.is_at_risk { FindingStatus::Failure } else { FindingStatus::Warning };
-    let found = |message: String| Tmch.finding(status, &format!("{}.{tld}", duty.kind.as_str()), message);
+    let found =
+        |message: FindingText| Tmch.finding(status, &format!("{}.{tld}", duty.kind.as_str()), message);
     match duty.kind {
         TmchDutyKind::List(list) => {
             let problem = match duty.status {
-                TmchDutyStatus::Missing => "is not loaded",
-                TmchDutyStatus::Outdated => "is outdated",
-                _ => "can't be refreshed",
+                TmchDutyStatus::Missing => text!("not-loaded"),
+                TmchDutyStatus::Outdated => text!("outdated"),
+                _ => text!("cant-refreshed"),
             };
-            found(format!("The launch of {tld} needs the Clearinghouse's {list}, which {problem}.")).with_step(
-                "Correct what `namingo-admin tmch status` reports. docs/how-to/tmch.md shows how to connect.",
+            found(text!("launch-needs-clearinghouse-which", tld, list, problem)).with_step(
+                text!("correct-what-reports", code = "namingo-admin tmch status")
+                    .and(text!("docs-how-tmch-md")),
             )
         }
         TmchDutyKind::Lordn(kind) if duty.status == TmchDutyStatus::Missing => {
-            found(format!("{tld} has no account to report its {} registrations.", kind.as_str())).with_step(format!(
-                "Get one from the Clearinghouse. Then run `namingo-admin duty set tmdb {tld} --url URL --user NAME \
-                 --password-file FILE`."
-            ))
+            let code =
+                format!("namingo-admin duty set tmdb {tld} --url URL --user NAME --password-file FILE");
+            found(text!("no-account-report-registrations", tld, value = kind.as_str()))
+                .with_step(text!("get-one-from-clearinghouse").and(text!("then-run", code)))
         }
-        TmchDutyKind::Lordn(kind) => found(format!("The {} LORDN of {tld} fails or is late.", kind.as_str()))
-            .with_step(format!("Correct what `namingo-admin tmch lordn list {tld}` reports.")),
+        TmchDutyKind::Lordn(kind) => found(text!("lordn-fails-or-late", value = kind.as_str(), tld))
+            .with_step(text!("correct-what-reports", code = format!("namingo-admin tmch lordn list {tld}"))),
     }
 }

@@ -4,11 +4,12 @@ use super::{
     DoctorCheck::{
         Account, Administrators, Approval, Credentials, Login, PasswordOnly, ProgramKeys, Programs,
     },
-    DoctorFinding, Observations, growth_checks, incident_checks,
+    DoctorFinding, Observations, RemedyForm, growth_checks, incident_checks,
 };
 use crate::{
-    ApiError,
+    ApiError, TextValue,
     registrar::onboarding::{has_logged_in, has_password},
+    text,
 };
 use registry::{
     RegistrarId, Timestamp,
@@ -35,8 +36,14 @@ pub(super) fn check(view: &View, seen: &Observations) -> Result<Vec<DoctorFindin
     let counterparty = registry::repository::counterparty(view)?;
     registrars.retain(|(id, registrar)| registrar.suspended.is_none() && Some(*id) != counterparty);
     if registrars.is_empty() {
-        let step = "Add one with `namingo-admin registrar onboard CLID --name NAME --email ADDRESS`.";
-        found.push(Credentials.failure("", "There is no active registrar.").with_step(step));
+        let step =
+            text!("add-one", code = "namingo-admin registrar onboard CLID --name NAME --email ADDRESS");
+        found.push(
+            Credentials
+                .failure("", text!("there-no-active-registrar"))
+                .with_step(step)
+                .with_form(RemedyForm::NewRegistrar),
+        );
     }
 
     let tlds = tld::all(view)?;
@@ -56,9 +63,8 @@ pub(super) fn check(view: &View, seen: &Observations) -> Result<Vec<DoctorFindin
         found.extend(accounts.into_values());
 
         if !has_logged_in(view, seen, id)? {
-            let step =
-                "Ask the registrar to log in over EPP, or to accept its invitation to the control panel.";
-            found.push(Login.warning(handle, format!("{handle} has never logged in.")).with_step(step));
+            let step = text!("ask-registrar-log-over");
+            found.push(Login.warning(handle, text!("never-logged", handle)).with_step(step));
         }
     }
     Ok(found)
@@ -77,12 +83,12 @@ fn administrators(view: &View) -> Result<Option<DoctorFinding>, StorageError> {
     });
 
     let message = match users.len() {
-        0 => "No administrator can sign in.",
-        1 => "Only one administrator can sign in, so no other can approve their critical changes.",
+        0 => text!("no-administrator-can-sign"),
+        1 => text!("only-one-administrator-can"),
         _ => return Ok(None),
     };
-    let step = "Add a colleague with `namingo-admin user add NAME --role administrator`.";
-    Ok(Some(Administrators.warning("", message).with_step(step)))
+    let step = text!("add-colleague", code = "namingo-admin user add NAME --role administrator");
+    Ok(Some(Administrators.warning("", message).with_step(step).with_form(RemedyForm::NewUser)))
 }
 
 fn approval(view: &View) -> Result<Option<DoctorFinding>, StorageError> {
@@ -90,10 +96,9 @@ fn approval(view: &View) -> Result<Option<DoctorFinding>, StorageError> {
         return Ok(None);
     }
 
-    let message =
-        "One staff user alone can make a registrar's API token, password or user, and then act as it.";
+    let message = text!("one-staff-user-alone");
     let command = "namingo-admin approval settings --registrar-access true";
-    Ok(Some(Approval.warning("", message).with_command(command)))
+    Ok(Some(Approval.warning("", message).with_command(command).with_form(RemedyForm::ApprovalSettings)))
 }
 
 fn programs(view: &View) -> Result<Vec<DoctorFinding>, StorageError> {
@@ -108,10 +113,9 @@ fn programs(view: &View) -> Result<Vec<DoctorFinding>, StorageError> {
 
         let name = &user.name;
         let role = auth::role_name(view, user.role)?;
-        let approves = if user.program.is_some() { "" } else { ", and can give a second approval" };
-        let message = format!(
-            "Every process of the Unix user {account} acts as {name}, with the role {role}{approves}."
-        );
+        let role =
+            if user.program.is_some() { role.to_text() } else { text!("can-give-second-approval", role) };
+        let message = text!("every-process-unix-user", account, name, role);
         found.push(with_bounces_remedy(view, Programs.warning(name, message), name)?);
     }
     Ok(found)
@@ -128,14 +132,12 @@ fn program_keys(view: &View) -> Result<Vec<DoctorFinding>, StorageError> {
 
         let name = &user.name;
         let role = auth::role_name(view, user.role)?;
-        let message = format!(
-            "A user who holds the key of the program {name} can request changes with its role {role}, and approve them alone."
-        );
-        let step = format!(
-            "Give it only the permissions that it needs, and keep its certificate and Unix user from all who can approve. \
-             Then run `namingo-admin doctor accept program-keys:{name} --reason TEXT`."
-        );
-        found.push(ProgramKeys.warning(name, message).with_step(step));
+        let message = text!("user-who-holds-key", name, role);
+        let step = text!("give-only-permissions-needs").and(text!(
+            "then-run",
+            code = format!("namingo-admin doctor accept program-keys:{name} --reason TEXT")
+        ));
+        found.push(ProgramKeys.warning(name, message).with_step(step).with_form(RemedyForm::Accept));
     }
     Ok(found)
 }
@@ -168,30 +170,37 @@ fn with_bounces_remedy(
     if let Some(role) = auth::role_by_name(view, "bounces")?
         && !only_reports_bounces(view, role)?
     {
-        return Ok(finding.with_step(format!(
-            "The role bounces can do more than report them. If none of its users needs that, run \
-             `namingo-admin role set bounces --permission mail.bounce --reason TEXT`, and then `{command}`."
-        )));
+        return Ok(finding.with_step(text!("role-bounces-can-do").and(text!(
+            "if-none-users-needs",
+            code = "namingo-admin role set bounces --permission mail.bounce --reason TEXT",
+            next = command
+        ))));
     }
-    Ok(finding.with_step("If it only reports bounces, give it the role for that.").with_command(command))
+    Ok(finding.with_step(text!("if-only-reports-bounces")).with_command(command))
 }
 
 fn credentials(view: &View, registrar: &Registrar) -> Result<Option<DoctorFinding>, ApiError> {
     let handle = &registrar.handle;
     if !has_password(view, handle)? {
-        let finding = Credentials.failure(handle, format!("{handle} was imported, and has no password yet."));
-        return Ok(Some(finding.with_command(format!("namingo-admin registrar onboard {handle}"))));
+        let finding = Credentials.failure(handle, text!("was-imported-no-password", handle));
+        return Ok(Some(
+            finding
+                .with_command(format!("namingo-admin registrar onboard {handle}"))
+                .with_form(RemedyForm::EppPassword(handle.to_string())),
+        ));
     }
 
     let is_locked_out =
         !registrar.certificates.is_empty() && !has_valid(&registrar.certificates, state_time(view));
     Ok(is_locked_out.then(|| {
-        let step = format!(
-            "Ask for a new one, and run `namingo-admin registrar update {handle} --certificate FILE`."
+        let step = text!(
+            "ask-new-one-run",
+            code = format!("namingo-admin registrar update {handle} --certificate FILE")
         );
         Credentials
-            .failure(handle, format!("The client certificate of {handle} has expired."))
+            .failure(handle, text!("client-certificate-expired", handle))
             .with_step(step)
+            .with_form(RemedyForm::EppAccess(handle.to_string()))
     }))
 }
 
@@ -205,11 +214,17 @@ fn password_only(view: &View, registrar: &Registrar) -> Result<Option<DoctorFind
         return Ok(None);
     }
 
-    let message = format!("Whoever has the EPP password of {handle} can log in from anywhere.");
-    let step = format!(
-        "Ask for its client certificate or its networks, and run `namingo-admin registrar update {handle} --allow-from NETWORK`."
+    let message = text!("whoever-has-epp-password", handle);
+    let step = text!(
+        "ask-certificate-or-networks",
+        code = format!("namingo-admin registrar update {handle} --allow-from NETWORK")
     );
-    Ok(Some(PasswordOnly.warning(handle, message).with_step(step)))
+    Ok(Some(
+        PasswordOnly
+            .warning(handle, message)
+            .with_step(step)
+            .with_form(RemedyForm::EppAccess(handle.to_string())),
+    ))
 }
 
 fn account(
@@ -220,16 +235,25 @@ fn account(
 ) -> Result<Option<DoctorFinding>, StorageError> {
     let Some(first) = policy.currencies.first() else { return Ok(None) };
     let Some((currency, account)) = billing::account_in(view, policy, id)? else {
-        let message =
-            format!("{handle} has no account in {first}, so it can't buy domains with prices in {first}.");
+        let message = text!("no-account-cant-buy", handle, first);
         let command = format!("namingo-admin billing account {handle} {first}");
-        return Ok(Some(Account.failure(&format!("{handle}/{first}"), message).with_command(command)));
+        return Ok(Some(
+            Account
+                .failure(&format!("{handle}/{first}"), message)
+                .with_command(command)
+                .with_form(RemedyForm::Account { registrar: handle.into(), currency: first.to_string() }),
+        ));
     };
 
     Ok((account.available() <= 0).then(|| {
-        let message = format!("{handle} has neither funds nor credit in {currency}.");
-        let step =
-            format!("Ask it to pay, or give it credit with `namingo-admin billing account {handle} {currency} --limit AMOUNT`.");
-        Account.warning(&format!("{handle}/{currency}"), message).with_step(step)
+        let message = text!("neither-funds-nor-credit", handle, currency);
+        let step = text!(
+            "ask-pay-or-give",
+            code = format!("namingo-admin billing account {handle} {currency} --limit AMOUNT")
+        );
+        Account
+            .warning(&format!("{handle}/{currency}"), message)
+            .with_step(step)
+            .with_form(RemedyForm::Account { registrar: handle.into(), currency: currency.to_string() })
     }))
 }

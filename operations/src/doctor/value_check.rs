@@ -2,7 +2,7 @@
 //! the other checks.
 
 use super::{DoctorCheck::Values, DoctorFinding};
-use crate::{Services, integrity::invalid_values};
+use crate::{Services, integrity::invalid_values, text};
 use std::{fmt::Display, time::Duration};
 use storage::View;
 use tokio::{
@@ -48,8 +48,8 @@ impl ValueCheck {
         }
 
         if self.ended.is_none() {
-            let finding = Values.unknown("", "This node is still reading the stored values.");
-            return Some(finding.with_step("Check again in a few minutes."));
+            let finding = Values.unknown("", text!("this-node-still-reading"));
+            return Some(finding.with_step(text!("check-again-few-minutes-plain")));
         }
         self.finding.clone()
     }
@@ -58,11 +58,11 @@ impl ValueCheck {
 /// It has no count, so that its acceptance lasts while the values become fewer.
 fn beyond_limits() -> DoctorFinding {
     Values
-        .warning("", "Some stored values exceed a limit, so EPP and deposits carry them in another form.")
-        .with_step("Have the values corrected that `namingo-admin invalid-values` lists.")
+        .warning("", text!("some-stored-values-exceed"))
+        .with_step(text!("values-corrected-lists", code = "namingo-admin invalid-values"))
 }
 
 fn unreadable(error: &dyn Display) -> DoctorFinding {
-    let finding = Values.unknown("", "This node could not read all stored values.");
-    finding.with_step(format!("Correct this, and check again: {error}"))
+    let finding = Values.unknown("", text!("this-node-could-not"));
+    finding.with_step(text!("correct-this-check-again", error))
 }

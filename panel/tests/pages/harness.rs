@@ -127,7 +127,7 @@ struct Options<'a> {
     is_empty: bool,
     is_upgrading: bool,
     taxes_payments: bool,
-    expected_findings: &'a [(operations::FindingStatus, String)],
+    expected_findings: &'a [(operations::FindingStatus, operations::FindingText)],
 }
 
 impl Harness {
@@ -139,7 +139,7 @@ impl Harness {
         Harness::build(memory, Options::default())
     }
 
-    pub fn expecting(expected_findings: &[(operations::FindingStatus, String)]) -> Harness {
+    pub fn expecting(expected_findings: &[(operations::FindingStatus, operations::FindingText)]) -> Harness {
         Harness::build(PanelMemory::default(), Options { expected_findings, ..Options::default() })
     }
 

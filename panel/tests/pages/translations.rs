@@ -149,37 +149,6 @@ fn each_printed_time_can_be_typed() {
     }
 }
 
-/// The words of a sentence, without its variables and commands.
-fn fixed_words(sentence: &str) -> String {
-    let prose: String = sentence.split('`').step_by(2).collect();
-    let fixed: String = prose.split(['{', '}']).step_by(2).collect();
-    let words = fixed.split(|c: char| !c.is_alphabetic()).filter(|word| !word.is_empty());
-    words.collect::<Vec<_>>().join(" ")
-}
-
-#[test]
-fn every_sentence_of_the_readiness_checks_has_a_text() {
-    // Their variables hold words, so each complete sentence has its own text.
-    const COMPOSED: [&str; 2] = ["Node s behind the leader", "Unused s are kept forever"];
-    let english = CATALOG.source("en");
-    let texts = english.lines().filter_map(|line| line.strip_prefix("doctor-text-")?.split_once(" = "));
-    let known: BTreeSet<String> = texts.map(|(_, text)| text).chain(COMPOSED).map(fixed_words).collect();
-
-    let mut sentences = BTreeSet::new();
-    for path in
-        test_support::files_below(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../operations/src/doctor"))
-    {
-        let source = fs::read_to_string(path).unwrap().replace("\\\"", "");
-        let lines = source.lines().map(str::trim).take_while(|line| *line != "#[cfg(test)]");
-        let code: String = lines.filter(|line| !line.starts_with("//")).collect();
-        let messages = code.split('"').skip(1).step_by(2).filter(|text| text.ends_with('.'));
-        sentences.extend(messages.flat_map(|text| text.split(". ")).map(fixed_words));
-    }
-    assert!(sentences.len() > 200, "{sentences:#?}");
-    let missing: Vec<_> = sentences.difference(&known).filter(|words| words.contains(' ')).collect();
-    assert!(missing.is_empty(), "doctor-findings.ftl lacks {missing:#?}");
-}
-
 #[tokio::test]
 async fn readiness_findings_are_translated_with_their_values_and_commands() {
     let harness = Harness::new();

@@ -10,8 +10,6 @@ use panel::{routes, server::percent_encode};
 use registry::auth::Role;
 use std::{
     collections::{BTreeMap, BTreeSet, VecDeque},
-    fs,
-    path::Path,
     sync::LazyLock,
     time::{Duration, Instant},
 };
@@ -78,9 +76,7 @@ fn crawl(is_wanted: fn(Role) -> bool) {
 
 /// The ids of the texts that can't be mistaken for a word or a name.
 fn text_ids() -> BTreeSet<String> {
-    let files = fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("../panel/lang/en")).expect("texts");
-    let all: String =
-        files.map(|file| fs::read_to_string(file.expect("a file").path()).expect("its text")).collect();
+    let all = panel::i18n::CATALOG.source("en");
     let ids = all.lines().filter_map(|line| Some(line.split_once(" =")?.0.to_owned()));
     ids.filter(|id| id.contains('-') && !id.contains(' ')).collect()
 }

@@ -8,7 +8,9 @@ use crate::{
     metrics::NodeMetrics,
 };
 use job::{JobProgress, JobSpec};
-use operations::{DataCheckRun, DataCheckState, DataCheckSummary, DateTime, NodeObservation, Probe};
+use operations::{
+    DATA_CHECK_RUNNING, DataCheckRun, DataCheckState, DataCheckSummary, DateTime, NodeObservation, Probe,
+};
 use registry::{
     Backend, DAY_MS,
     integrity::{self, Progress, RepairState, STEP_ROWS},
@@ -152,7 +154,7 @@ impl Jobs {
             _ if checker.state().has_failed => {
                 Probe::Failed("`namingo-admin jobs status` has the error".to_owned())
             }
-            _ => Probe::Unknown("a check is running".to_owned()),
+            _ => Probe::Unknown(DATA_CHECK_RUNNING.to_owned()),
         }
     }
 

@@ -1,6 +1,7 @@
 //! Groups findings by their cause, for display. Each finding keeps its ID, its message and its own acceptance.
 
 use operations::DoctorFinding;
+use registry::Timestamp;
 use std::collections::BTreeMap;
 
 /// Findings have one cause if their state is the same, and their messages differ only in subjects and dates. They can be
@@ -9,7 +10,7 @@ pub fn group<'f>(findings: &[&'f DoctorFinding]) -> Vec<Vec<&'f DoctorFinding>> 
     let mut groups: Vec<Vec<&'f DoctorFinding>> = Vec::new();
     let mut positions = BTreeMap::new();
     for &finding in findings {
-        let cause = (finding.group.as_str(), finding.state(), general_words(finding));
+        let cause = (finding.group.as_str(), finding.state(), general_message(finding));
         let position = *positions.entry(cause).or_insert(groups.len());
         if position == groups.len() {
             groups.push(Vec::new());
@@ -19,28 +20,29 @@ pub fn group<'f>(findings: &[&'f DoctorFinding]) -> Vec<Vec<&'f DoctorFinding>> 
     groups
 }
 
-fn general_words(finding: &DoctorFinding) -> Vec<&str> {
-    // The message for the subject `node-1/epp` has the words `1` and `epp`, and that for `link-1-2` both numbers.
-    let names_subject = |word: &str| {
-        let is_number = word.parse::<u64>().is_ok();
+/// The ids of the message's templates, and those of their values that are no subject and no date.
+fn general_message(finding: &DoctorFinding) -> String {
+    // The message for the subject `node-1/epp` has the values `1` and `epp`, and that for `link-1-2` both numbers.
+    let names_subject = |value: &str| {
+        let is_number = value.parse::<u64>().is_ok();
         let separators: &[char] = if is_number { &['/', '-'] } else { &['/'] };
-        finding.subject.split(separators).any(|part| part == word)
+        finding.subject.split(separators).any(|part| part == value)
     };
-    let words = finding.message.split_whitespace().map(|word| word.trim_end_matches(['.', ',', ':', ';']));
-    words.filter(|word| !names_subject(word) && !is_date(word)).collect()
-}
-
-/// Also true for a date with a time.
-fn is_date(word: &str) -> bool {
-    word.split_once('-').is_some_and(|(year, _)| year.len() == 4 && year.parse::<u16>().is_ok())
+    finding.message_text.render(&|id, mut values| {
+        values.retain(|(_, value)| !names_subject(value) && Timestamp::parse(value).is_none());
+        format!("{id} {values:?}")
+    })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use operations::FindingStatus::{self, Failure, Unknown, Warning};
+    use operations::{
+        FindingStatus::{self, Failure, Unknown, Warning},
+        FindingText, text,
+    };
 
-    fn finding(id: &str, status: FindingStatus, message: &str) -> DoctorFinding {
+    fn finding(id: &str, status: FindingStatus, message: FindingText) -> DoctorFinding {
         let (check, subject) = id.split_once(':').unwrap();
         DoctorFinding {
             id: id.into(),
@@ -48,30 +50,38 @@ mod tests {
             group: "data".into(),
             subject: subject.into(),
             status,
-            message: message.into(),
+            message: message.english(),
             step: None,
             command: None,
             accepted: None,
             expected: false,
+            message_text: message,
+            step_text: None,
+            form: None,
         }
     }
 
     #[test]
     fn only_subjects_and_dates_may_differ_within_a_cause() {
+        let unchecked = |what: &str| text!("was-not-checked", what, reason = "no resolver");
+        let broken = |service: &str, id: u64| {
+            text!("not-work", what = text!("certificate-node", service, id), reason = "expired")
+        };
+        let unread = |handle: &str, value: &str| text!("unread-poll-messages-oldest", handle, value);
         let findings = [
-            finding("serials:one", Failure, "The zone one is not published."),
-            finding("serials:two", Failure, "No name server may transfer two."),
-            finding("serials:co.one", Failure, "The zone co.one is not published."),
-            finding("escrow:one", Warning, "No deposit has the domains of one."),
-            finding("escrow:two", Failure, "No deposit has the domains of two."),
-            finding("delegation:one", Unknown, "one was not checked: no resolver."),
-            finding("validation:two", Unknown, "two was not checked: no resolver."),
-            finding("certificates:node-1/epp", Failure, "The epp certificate of node 1 does not work."),
-            finding("certificates:node-2/rdap", Failure, "The rdap certificate of node 2 does not work."),
-            finding("poll:alpha", Warning, "alpha has unread poll messages, the oldest from 2026-01-05."),
-            finding("poll:beta", Warning, "beta has unread poll messages, the oldest from 2026-02-17."),
-            finding("nodes:cut-1-2", Warning, "Node 1 gets no answers from node 2."),
-            finding("nodes:cut-3-2", Warning, "Node 3 gets no answers from node 2."),
+            finding("serials:one", Failure, text!("zone-not-published", zone = "one")),
+            finding("serials:two", Failure, text!("no-name-server-may", zone = "two")),
+            finding("serials:co.one", Failure, text!("zone-not-published", zone = "co.one")),
+            finding("escrow:one", Warning, text!("no-deposit-domains", zone = "one")),
+            finding("escrow:two", Failure, text!("no-deposit-domains", zone = "two")),
+            finding("delegation:one", Unknown, unchecked("one")),
+            finding("validation:two", Unknown, unchecked("two")),
+            finding("certificates:node-1/epp", Failure, broken("epp", 1)),
+            finding("certificates:node-2/rdap", Failure, broken("rdap", 2)),
+            finding("poll:alpha", Warning, unread("alpha", "2026-01-05")),
+            finding("poll:beta", Warning, unread("beta", "2026-02-17")),
+            finding("nodes:cut-1-2", Warning, text!("node-cant-reach-node", from = 1, to = 2)),
+            finding("nodes:cut-3-2", Warning, text!("node-cant-reach-node", from = 3, to = 2)),
         ];
 
         let mut rows = Vec::new();

@@ -3,11 +3,13 @@
 //! In the demonstration, the findings that it is known to have are a checklist. They are no task, and raise no alarm.
 
 mod causes;
+mod remedy;
 mod translation;
 
 use crate::{
     components::{
-        Button, Card, Cell, CheckItem, Column, Form, Inline, Line, Page, Section, Severity, Shape, Table,
+        Alert, Button, Card, Cell, CheckItem, Column, Form, Inline, Line, Page, Section, Severity, Shape,
+        Table,
     },
     forms::{Reason, Text, form},
     inbox::{Due, Inbox, Task, TaskKind},
@@ -22,6 +24,7 @@ use operations::{
     last_doctor_report, run_doctor,
 };
 use registry::{auth::Permission, engine::defect};
+use remedy::{remedy, with_code};
 use std::{collections::BTreeMap, time::Duration};
 use translation::translate;
 
@@ -36,8 +39,9 @@ const DEMO_FIRST_RUN_WAIT: Duration = Duration::from_secs(20);
 const DEFECTS_MAX: usize = 10;
 
 form! {
-    struct DecisionForm(ctx, id: &str) {
-        id: Text => hidden(id),
+    struct DecisionForm(ctx, finding: &DoctorFinding) {
+        id: Text => hidden(&finding.id),
+        decision: Text => hidden(next_decision(finding)),
         reason: Reason => hint("reason-audit-hint"),
     }
 }
@@ -165,15 +169,6 @@ fn table(ctx: &RequestContext, caption: String, findings: &[&DoctorFinding]) -> 
         .with_rows(causes::group(findings).iter().map(|cause| row(ctx, cause)))
 }
 
-/// A text whose commands stand between backticks.
-fn with_code(text: &str) -> Line {
-    let part = |(at, part): (usize, &str)| match at % 2 {
-        0 => Inline::Text(part.into()),
-        _ => Inline::Code(part.into()),
-    };
-    text.split('`').enumerate().map(part).collect::<Vec<_>>().into()
-}
-
 /// Shows the first finding of a cause, and folds the others away.
 fn row(ctx: &RequestContext, cause: &[&DoctorFinding]) -> Vec<Cell> {
     let first = cause[0];
@@ -185,7 +180,7 @@ fn row(ctx: &RequestContext, cause: &[&DoctorFinding]) -> Vec<Cell> {
     let status = if is_quiet { FindingStatus::Unknown } else { first.status };
     let state = badge(status, ctx.t(&format!("doctor-state-{}", first.state())));
 
-    let message = translate(ctx.texts, &first.message);
+    let message = translate(ctx.texts, &first.message_text);
     let message = if first.needs_attention() { Inline::Strong(message) } else { Inline::Text(message) };
     let text = Line::from(message).and(remedy(ctx, first)).and(decision_button(ctx, first));
     let label = ctx.t_args("doctor-same-cause", &[("n", others.len().into())]);
@@ -198,7 +193,7 @@ fn row(ctx: &RequestContext, cause: &[&DoctorFinding]) -> Vec<Cell> {
 fn difference(ctx: &RequestContext, first: &DoctorFinding, other: &DoctorFinding) -> Line {
     let mut line = Line::from(Inline::Code(other.id.clone()));
     if other.message != first.message {
-        line = line.and(translate(ctx.texts, &other.message));
+        line = line.and(translate(ctx.texts, &other.message_text));
     }
     if other.step != first.step || other.command != first.command || other.accepted != first.accepted {
         line = line.and(remedy(ctx, other));
@@ -206,26 +201,19 @@ fn difference(ctx: &RequestContext, first: &DoctorFinding, other: &DoctorFinding
     line.and(decision_button(ctx, other))
 }
 
-/// What to do, or who has accepted the finding and why.
-fn remedy(ctx: &RequestContext, finding: &DoctorFinding) -> Line {
-    match &finding.accepted {
-        Some(accepted) => {
-            Line::from(format!("{}, {}: {}", accepted.by, ctx.texts.date(accepted.at.0), accepted.reason))
-        }
-        None => {
-            let step = finding.step.as_deref().map(|step| with_code(&translate(ctx.texts, step)));
-            Line::from(step).and(finding.command.clone().map(Inline::Code))
-        }
-    }
-}
-
 /// A decision is about one finding, so that it never covers a zone that is added later.
 fn decision_button(ctx: &RequestContext, finding: &DoctorFinding) -> Option<Inline> {
     let can_decide = finding.status != FindingStatus::Ok && ctx.has_permission(Permission::ClusterOperate);
     can_decide.then(|| {
         let id = crate::server::percent_encode(&finding.id);
-        Inline::button(format!("{PATH}/finding?id={id}"), action(ctx, finding.accepted.is_some()))
+        let url = format!("{PATH}/finding?id={id}&decision={}", next_decision(finding));
+        Inline::button(url, action(ctx, finding.accepted.is_some()))
     })
+}
+
+/// Links and forms carry this, so that a user who is too late doesn't undo a colleague's decision.
+fn next_decision(finding: &DoctorFinding) -> &'static str {
+    if finding.accepted.is_some() { "reopen" } else { "accept" }
 }
 
 fn action(ctx: &RequestContext, is_accepted: bool) -> String {
@@ -241,27 +229,46 @@ fn find(ctx: &RequestContext, id: &str) -> Result<Option<DoctorFinding>, PageErr
 
 fn decision_page(ctx: &RequestContext, finding: &DoctorFinding) -> Page {
     let button = action(ctx, finding.accepted.is_some());
-    let form = Form::new(format!("{PATH}/finding"), DecisionForm::fields(ctx, &finding.id), button);
+    let form = Form::new(format!("{PATH}/finding"), DecisionForm::fields(ctx, finding), button);
     let card = Card::new("finding", finding.id.clone()).hint(ctx.t("doctor-accept-hint"));
     Page::new("readiness", title(ctx, finding))
         .breadcrumb(PATH, ctx.t("menu-readiness"))
-        .block(card.section(with_code(&translate(ctx.texts, &finding.message))).section(form))
+        .block(card.section(with_code(&translate(ctx.texts, &finding.message_text))).section(form))
+}
+
+/// For a user who wants a decision that has been made meanwhile.
+fn decided_page(ctx: &RequestContext, finding: &DoctorFinding) -> Page {
+    let news = if finding.accepted.is_some() { "doctor-already-accepted" } else { "doctor-already-open" };
+    let card = Card::new("finding", finding.id.clone())
+        .section(with_code(&translate(ctx.texts, &finding.message_text)))
+        .section(remedy(ctx, finding));
+    Page::new("readiness", title(ctx, finding))
+        .breadcrumb(PATH, ctx.t("menu-readiness"))
+        .block(card)
+        .alert(Alert::new(Severity::Info, ctx.t(news)))
 }
 
 /// If the finding has gone meanwhile, this shows those that remain.
 pub async fn show_finding(ctx: RequestContext) -> PageResult {
     let Some(finding) = find(&ctx, ctx.query.get("id"))? else { return show(ctx).await };
+    if ctx.query.has("decision") && ctx.query.get("decision") != next_decision(&finding) {
+        return Ok(decided_page(&ctx, &finding).into());
+    }
     Ok(decision_page(&ctx, &finding).into())
 }
 
 /// Accepts an open finding, or reopens an accepted one.
 pub async fn decide(ctx: RequestContext) -> PageResult {
-    let DecisionForm { id, reason } = DecisionForm::parse(&ctx)?;
+    let DecisionForm { id, decision, reason } = DecisionForm::parse(&ctx)?;
     let Some(finding) = find(&ctx, &id)? else { return show(ctx).await };
+    if decision != next_decision(&finding) {
+        return Ok(decided_page(&ctx, &finding).into());
+    }
+
     let form = Some(decision_page(&ctx, &finding));
     let button = action(&ctx, finding.accepted.is_some());
     let dialog = Dialog::new(format!("{button}: {}", finding.id), button, PATH)
-        .explain(translate(ctx.texts, &finding.message));
+        .explain(translate(ctx.texts, &finding.message_text));
 
     if finding.accepted.is_some() {
         return preview::propose(&ctx, with_reason(&ctx, ReopenFinding { id }), dialog, form).await;

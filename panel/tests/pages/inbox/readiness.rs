@@ -1,9 +1,9 @@
 //! The findings of `doctor` in the inbox and on their own page.
 
-use crate::harness::{Harness, assert_has, confirm};
-use operations::FindingStatus;
+use crate::harness::{Harness, assert_has, confirm, user_with_role};
+use operations::{FindingStatus, text};
 use panel::server::percent_encode;
-use registry::tld::Policy;
+use registry::{auth::Role, tld::Policy};
 
 const PATH: &str = "/readiness/finding";
 const MESSAGE: &str = "No backups are configured.";
@@ -19,24 +19,58 @@ async fn a_failure_needs_attention_until_staff_accept_it() {
     assert!(overview.text.contains("Backups") && !overview.text.contains("All systems operational"));
     assert_has(&harness.get("operator", &format!("{PATH}?id=backup")).await, &[MESSAGE, "name=\"reason\""]);
 
-    let fields = [("id", "backup"), ("reason", "<b>only a trial")];
+    let fields = [("id", "backup"), ("decision", "accept"), ("reason", "<b>only a trial")];
     assert_eq!(harness.post("read-only", PATH, &fields).await.status, 403);
-    assert_eq!(harness.post("operator", PATH, &fields[..1]).await.status, 422);
+    assert_eq!(harness.post("operator", PATH, &fields[..2]).await.status, 422);
     confirm(&harness, "operator", &harness.post("operator", PATH, &fields).await).await;
     let page = harness.get("operator", "/readiness").await;
     assert_has(&page, &[MESSAGE, "only a trial", "Reopen"]);
     assert!(!page.text.contains("<b>only") && !harness.get("operator", "/").await.text.contains("Backups"));
 
+    let fields = [("id", "backup"), ("decision", "reopen"), ("reason", "the trial is over")];
     confirm(&harness, "operator", &harness.post("operator", PATH, &fields).await).await;
     assert_has(&harness.get("operator", "/").await, &["Backups"]);
 }
 
 #[tokio::test]
+async fn the_second_user_to_accept_a_finding_learns_of_the_first() {
+    let harness = Harness::new();
+    harness.get("operator", "/readiness").await;
+    let fields = [("id", "backup"), ("decision", "accept"), ("reason", "only a trial")];
+    confirm(&harness, "operator", &harness.post("operator", PATH, &fields).await).await;
+
+    let second = user_with_role(Role::Administrator, None);
+    let fields = [("id", "backup"), ("decision", "accept"), ("reason", "too late")];
+    let link = format!("{PATH}?id=backup&decision=accept");
+    for page in [harness.get(&second, &link).await, harness.post(&second, PATH, &fields).await] {
+        assert_has(&page, &["already accepted", "only a trial"]);
+        assert!(!page.text.contains("Reopen"), "{}", page.text);
+    }
+}
+
+#[tokio::test]
+async fn a_finding_offers_its_form_to_those_who_may_send_it_and_else_its_command() {
+    const COMMAND: &str = "namingo-admin registrar update alpha --allow-from";
+    const FORM: &str = "/registrars/alpha/access";
+    let harness = Harness::new();
+
+    let administrator = user_with_role(Role::Administrator, None);
+    let page = harness.get(&administrator, "/readiness").await;
+    assert_has(&page, &[FORM, "or its networks, and add them."]);
+    assert!(!page.text.contains(COMMAND), "{}", page.text);
+    assert_eq!(harness.get(&administrator, FORM).await.status, 200);
+
+    let page = harness.get("read-only", "/readiness").await;
+    assert_has(&page, &[COMMAND]);
+    assert!(!page.text.contains(FORM), "{}", page.text);
+}
+
+#[tokio::test]
 async fn a_finding_is_expected_only_with_its_status_and_its_message() {
     for (expected, is_listed) in [
-        (vec![(FindingStatus::Failure, MESSAGE.to_owned())], true),
-        (vec![(FindingStatus::Warning, MESSAGE.to_owned())], false),
-        (vec![(FindingStatus::Failure, "Node 1 finds no backup.".to_owned())], false),
+        (vec![(FindingStatus::Failure, text!("no-backups-configured"))], true),
+        (vec![(FindingStatus::Warning, text!("no-backups-configured"))], false),
+        (vec![(FindingStatus::Failure, text!("node-finds-no-backup", id = 1))], false),
         (Vec::new(), false),
     ] {
         let is_demo = !expected.is_empty();
@@ -68,7 +102,7 @@ async fn findings_of_one_cause_share_a_row_but_not_an_acceptance() {
 
     for id in ["escrow:example", "escrow:secure", "escrow:test"] {
         assert!(rows[0].contains(&format!("{PATH}?id={}", percent_encode(id))), "{rows:#?}");
-        let fields = [("id", id), ("reason", "no contract")];
+        let fields = [("id", id), ("decision", "accept"), ("reason", "no contract")];
         confirm(&harness, "operator", &harness.post("operator", PATH, &fields).await).await;
     }
 
