@@ -23,6 +23,10 @@ pub enum PageError {
     Forbidden,
     /// The request came from another site.
     CrossSite,
+    /// The request's body is no form.
+    MalformedForm,
+    /// The form has more than so many bytes.
+    FormTooLarge(usize),
     /// Too many requests at a time.
     Busy,
     /// The source has reached a rate limit, which ends in so many seconds.
@@ -113,9 +117,11 @@ impl PageError {
     pub fn status(&self) -> u16 {
         match self {
             PageError::StepUpRequired(_) => 200,
+            PageError::MalformedForm => 400,
             PageError::Unauthenticated => 401,
             PageError::Forbidden | PageError::CrossSite => 403,
             PageError::NotFound | PageError::InvalidLink | PageError::InvalidUserLink => 404,
+            PageError::FormTooLarge(_) => 413,
             PageError::Invalid(_) | PageError::InvalidForm(_) | PageError::Refused(_) => 422,
             PageError::Busy | PageError::RateLimited(_) => 429,
             PageError::Internal(_) => 500,
@@ -132,6 +138,8 @@ impl PageError {
             PageError::InvalidUserLink => "accounts-invalid-link",
             PageError::Forbidden => "problem-forbidden",
             PageError::CrossSite => "problem-foreign",
+            PageError::MalformedForm => "problem-malformed",
+            PageError::FormTooLarge(_) => "problem-too-large",
             PageError::Busy => "problem-busy",
             PageError::RateLimited(_) => "problem-too-many",
             PageError::Invalid(_) | PageError::Refused(_) => "problem-refused",
@@ -148,6 +156,14 @@ impl PageError {
             PageError::Invalid(message) => message.clone(),
             PageError::Refused(refusal) => refusal_messages::refusal_message(ctx.texts, refusal),
             PageError::Unavailable(error) => refusal_messages::unavailable_message(ctx.texts, error),
+            PageError::FormTooLarge(bytes) => {
+                let size = if *bytes < (1 << 20) {
+                    format!("{} KiB", bytes >> 10)
+                } else {
+                    format!("{} MiB", bytes >> 20)
+                };
+                ctx.t_args("problem-too-large-text", &[("size", size.into())])
+            }
             PageError::RateLimited(wait_s) => {
                 ctx.t_args("problem-too-many-text", &[("n", wait_s.div_ceil(60).into())])
             }

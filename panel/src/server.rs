@@ -180,14 +180,21 @@ async fn handle(
     // browsers send no token by themselves, so no other site can use one
     let is_api = route.is_some_and(|route| route.access == RouteAccess::Token);
     let is_trusted = is_api || csrf::is_same_origin(&parts.method, &parts.headers);
-    let form = match parts.method == axum::http::Method::POST && is_trusted {
-        true if is_api => read_raw_body(body).await,
-        true => read_form(&panel, route, &parts, body).await,
-        false => Some(Params::default()),
-    };
-    let Some(form) = form.or_else(|| file_upload::without_file(route?.path)) else {
-        return Ok(text_response(StatusCode::BAD_REQUEST, "the form is invalid or too large"));
-    };
+    let is_post = parts.method == axum::http::Method::POST;
+    let mut form = Params::default();
+    let mut form_error = None;
+    if is_post && is_api {
+        let Some(raw) = read_raw_body(body).await else {
+            let text = format!("the body must be UTF-8 text of at most {} KiB", FORM_BYTES_MAX >> 10);
+            return Ok(text_response(StatusCode::BAD_REQUEST, &text));
+        };
+        form = raw;
+    } else if is_post && is_trusted {
+        match read_form(&panel, route, &parts, body).await {
+            Ok(fields) => form = fields,
+            Err(error) => form_error = Some(error),
+        }
+    }
 
     let ctx = match build_context(panel, &parts, path, route, form).await {
         Ok(ctx) => ctx,
@@ -210,9 +217,9 @@ async fn handle(
             // Anonymous visitors get the same response for an unknown path as for a protected one.
             None if ctx.current_user.is_none() => Err(PageError::Unauthenticated),
             None => Err(PageError::NotFound),
-            Some(route) => match route.access.check(&ctx) {
-                Ok(()) => (route.handler)(ctx.clone()).await,
-                Err(error) => Err(error),
+            Some(route) => match route.access.check(&ctx).err().or(form_error) {
+                None => (route.handler)(ctx.clone()).await,
+                Some(error) => Err(error),
             },
         };
         count_lookup(&ctx, route, &answer);
@@ -256,7 +263,12 @@ async fn read_raw_body(body: Body) -> Option<Params> {
     Some(Params(vec![(String::new(), String::from_utf8(bytes.into()).ok()?)]))
 }
 
-async fn read_form(panel: &PanelContext, route: Option<&Route>, parts: &Parts, body: Body) -> Option<Params> {
+async fn read_form(
+    panel: &PanelContext,
+    route: Option<&Route>,
+    parts: &Parts,
+    body: Body,
+) -> Result<Params, PageError> {
     let path = route.map_or("", |route| route.path);
     let is_upload = file_upload::is_upload(path, &parts.headers);
     let route_bytes_max = if is_upload {
@@ -279,8 +291,12 @@ async fn read_form(panel: &PanelContext, route: Option<&Route>, parts: &Parts, b
         fields.map(|Form(fields)| Params(fields)).map_err(|error| error.status())
     };
     match form {
-        Err(_) if must_sign_in => Some(Params::default()),
-        other => other.ok(),
+        Ok(form) => Ok(form),
+        Err(_) if must_sign_in => Ok(Params::default()),
+        Err(status) if status == StatusCode::PAYLOAD_TOO_LARGE => {
+            file_upload::without_file(path).ok_or(PageError::FormTooLarge(bytes_max))
+        }
+        Err(_) => Err(PageError::MalformedForm),
     }
 }
 

@@ -25,7 +25,8 @@ mod tests {
             (&["Bearer a", "Bearer b"], None),
         ];
         for (values, expected) in cases {
-            let headers: HeaderMap = values.iter().map(|value| (AUTHORIZATION, value.parse().unwrap())).collect();
+            let headers: HeaderMap =
+                values.iter().map(|value| (AUTHORIZATION, value.parse().unwrap())).collect();
             assert_eq!(bearer_token(&headers), expected, "{values:?}");
         }
     }

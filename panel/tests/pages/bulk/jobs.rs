@@ -229,10 +229,10 @@ async fn only_a_signed_in_user_can_send_the_large_forms_of_a_job() {
         assert_eq!(status("", path, 100).await, 422, "{path}");
         assert_eq!(status("", path, 256 << 10).await, 303, "{path}");
         assert_eq!(status("no-session", path, 256 << 10).await, 303, "{path}");
-        assert_ne!(status(USER, path, 256 << 10).await, 400, "{path}");
-        assert_eq!(status(USER, path, 4 << 20).await, 400, "{path}");
+        assert_ne!(status(USER, path, 256 << 10).await, 413, "{path}");
+        assert_eq!(status(USER, path, 4 << 20).await, 413, "{path}");
     }
-    assert_eq!(status(USER, "/undo", 256 << 10).await, 400);
+    assert_eq!(status(USER, "/undo", 256 << 10).await, 413);
 }
 
 #[tokio::test]

@@ -1,5 +1,6 @@
 //! Forms keep what was typed, and what was stored.
 
+mod limits;
 mod reasons;
 mod stored_values;
 mod typed_input;
