@@ -6,7 +6,11 @@ use crate::{
         csrf, login, security_events,
         security_headers::{add_security_headers, with_security_headers},
     },
-    forms::{field_errors, file_upload, typed_input},
+    forms::{
+        field_errors, file_upload,
+        repeats::{self, RequestKind, SentForm},
+        typed_input,
+    },
     i18n::Texts,
     layout::{self, public_frame},
     page_error::PageError,
@@ -196,6 +200,8 @@ async fn handle(
         }
     }
 
+    let sent_form = SentForm::take(&mut form, &parts.uri);
+
     let ctx = match build_context(panel, &parts, path, route, form).await {
         Ok(ctx) => ctx,
         Err(error) => return Ok(text_response(StatusCode::SERVICE_UNAVAILABLE, &error.to_string())),
@@ -211,6 +217,7 @@ async fn handle(
     let is_staff = ctx.is_staff();
     let texts = ctx.texts;
     let answer = async move {
+        let is_protected = sent_form.is_some();
         let answer = match route {
             _ if !is_trusted => Err(PageError::CrossSite),
 
@@ -218,13 +225,23 @@ async fn handle(
             None if ctx.current_user.is_none() => Err(PageError::Unauthenticated),
             None => Err(PageError::NotFound),
             Some(route) => match route.access.check(&ctx).err().or(form_error) {
-                None => (route.handler)(ctx.clone()).await,
+                None => match sent_form {
+                    Some(form) => form.handle(&ctx, route).await,
+                    None => (route.handler)(ctx.clone()).await,
+                },
                 Some(error) => Err(error),
             },
         };
         count_lookup(&ctx, route, &answer);
         security_events::record_denial(&ctx, &answer);
-        respond(&ctx, answer)
+        let kind = if is_protected && ctx.log.has_acted() && repeats::is_final(&answer) {
+            RequestKind::Change
+        } else if is_post {
+            RequestKind::Form
+        } else {
+            RequestKind::Get
+        };
+        respond(&ctx, answer, kind)
     };
     let answer: BoxFuture<'static, Response<Body>> = Box::pin(texts.scope(answer));
 
@@ -401,14 +418,17 @@ fn find_cookie<'h>(headers: &'h HeaderMap, name: &str) -> Option<&'h str> {
     pairs.find(|(own, _)| *own == name).map(|(_, value)| value)
 }
 
-fn respond(ctx: &RequestContext, answer: PageResult) -> Response<Body> {
+fn respond(ctx: &RequestContext, answer: PageResult, kind: RequestKind) -> Response<Body> {
     let html = |status: u16, mut page: crate::components::Page| {
+        if let Some(notice) = repeats::notice(ctx, kind) {
+            page = page.alert(notice);
+        }
         field_errors::place(ctx, &mut page);
         typed_input::keep_for_back(ctx, &mut page);
         for form in page.forms_mut() {
             form.action = public_frame::keep_language(ctx, &form.action);
         }
-        let mut response = Response::new(Body::from(layout::render(ctx, &page)));
+        let mut response = Response::new(Body::from(layout::render(ctx, &page, kind)));
         *response.status_mut() = StatusCode::from_u16(status).unwrap_or(StatusCode::OK);
         response
             .headers_mut()
@@ -427,7 +447,7 @@ fn respond(ctx: &RequestContext, answer: PageResult) -> Response<Body> {
             set_cookie(html(200, *page), AUTHENTICATOR_COOKIE, &cookie, Some(AUTHENTICATOR_COOKIE_AGE_S))
         }
         Ok(PageResponse::OtherPage { ctx, page, cookie }) => {
-            let response = respond(&ctx, Ok(PageResponse::Page(page)));
+            let response = respond(&ctx, Ok(PageResponse::Page(page)), kind);
             cookie.iter().fold(response, |response, cookie| with_cookie(response, cookie))
         }
         Ok(PageResponse::Attachment { name, bytes }) => attachment(&name, bytes),
@@ -450,7 +470,7 @@ fn respond(ctx: &RequestContext, answer: PageResult) -> Response<Body> {
             response
         }
         Ok(PageResponse::CsvStream { name, body }) => download(&name, "csv", body),
-        Err(PageError::Unauthenticated) => respond(ctx, Ok(login::ask_to_sign_in(ctx))),
+        Err(PageError::Unauthenticated) => respond(ctx, Ok(login::ask_to_sign_in(ctx)), kind),
         Err(error) => {
             let mut response = html(error.status(), error.page(ctx));
             if let PageError::RateLimited(wait_s) = error {

@@ -49,6 +49,7 @@ pub struct PanelMemory {
     pub(crate) top_up_throttle: LinkThrottle,
     /// Held while the checks run that the inbox has started.
     pub(crate) first_doctor_run: Arc<tokio::sync::Mutex<()>>,
+    pub(crate) sent_forms: crate::forms::repeats::SentForms,
     pub(crate) exports: ExportSlots,
     pub(crate) expiries: ExpiryCache,
     pub(crate) at_risk: crate::pages::domain::dependents::AtRiskCache,
@@ -76,9 +77,7 @@ impl PanelContext {
     where
         [u8; N]: RandomlyConstructable,
     {
-        ring::rand::generate(&SystemRandom::new())
-            .expect("the operating system's random generator does not fail once it works")
-            .expose()
+        random_bytes()
     }
 
     /// The name of the repository. Sealed records are bound to it.
@@ -88,4 +87,13 @@ impl PanelContext {
     pub fn repository(&self, view: &View) -> Result<String, PageError> {
         Ok(self.cache.repository(view)?.name.clone())
     }
+}
+
+pub fn random_bytes<const N: usize>() -> [u8; N]
+where
+    [u8; N]: RandomlyConstructable,
+{
+    ring::rand::generate(&SystemRandom::new())
+        .expect("the operating system's random generator does not fail once it works")
+        .expose()
 }

@@ -201,9 +201,22 @@
   });
   addEventListener("pageshow", () => document.querySelectorAll("form[data-sent]").forEach((form) => delete form.dataset.sent));
 
-  // The steps of a registration are responses to POST, which browsers can't go back to. So the history gets a GET with
-  // the step's input, from which the server shows the step again. That changes nothing, and a review is never repeated.
+  // Browsers can't go back to a response to POST, so the history gets a page that they can open. A result gets it at once,
+  // so that a reload sends nothing. A review or an error gets it when the user goes on, so that a reload keeps the input.
   const order = document.querySelector("form#register");
+  if ("historyUrl" in document.body.dataset && !order) {
+    const url = new URL(document.body.dataset.historyUrl, location.href);
+    const replace = () => history.replaceState(null, "", url);
+    if ("result" in document.body.dataset) {
+      url.searchParams.set("already-sent", "yes");
+      replace();
+    }
+    document.addEventListener("submit", replace, { capture: true });
+    document.addEventListener("click", (event) => event.target.closest("a[href]") && replace());
+  }
+
+  // A step of a registration keeps its input in the history, and the server shows the step again from that. This changes
+  // nothing, and a review is never repeated.
   if (order) {
     const path = "/domains/new";
     const step = order.elements.step?.value;

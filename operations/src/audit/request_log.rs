@@ -25,6 +25,7 @@ struct State {
     viewed: BTreeSet<String>,
     /// The line of the request itself. That of a command says more, and replaces it.
     own_line: Option<SecurityEvent>,
+    has_acted: bool,
     has_command: bool,
     has_denied_command: bool,
 }
@@ -63,8 +64,14 @@ impl RequestLog {
         }
     }
 
+    /// Whether the request has begun a command or an action, whatever became of it.
+    pub fn has_acted(&self) -> bool {
+        self.state.lock().has_acted
+    }
+
     /// Runs work that needs a line even if it submits no command, such as draining a node.
     pub async fn action<T, E>(&self, work: impl Future<Output = Result<T, E>>) -> Result<T, E> {
+        self.state.lock().has_acted = true;
         let event = self.event(EventKind::Action);
         self.state.lock().own_line = Some(SecurityEvent { outcome: EventOutcome::Unknown, ..event.clone() });
 
@@ -75,6 +82,8 @@ impl RequestLog {
 
     /// Begins the line of a command. Call it before the command is submitted.
     pub fn begin_command(&self, command: &Command, svtrid: SvTrid) -> CommandLine<'_> {
+        self.state.lock().has_acted = true;
+
         // Whoever fills in a public form, such as an abuse report, uses no access. Their address stays out of the log.
         let is_visitor = self.client.user.is_none() && self.client.credential.is_none();
         let is_logged = !is_visitor || matches!(command, Command::PasswordResetRequest(_));

@@ -8,6 +8,7 @@ conflict-yours = Ihr Wert
 conflict-empty = leer
 sign-in-interrupted = Ihre Sitzung ist beendet. Melden Sie sich an, um fortzufahren.
 sign-in-resumed = Sie sind wieder angemeldet. Prüfen Sie die Angaben und fahren Sie fort.
+form-already-sent = Sie haben dieses Formular bereits gesendet. Nichts wurde ein zweites Mal ausgeführt.
 order-step-domains = Domains
 order-step-registrant = Inhaber
 order-step-servers = Nameserver

@@ -8,6 +8,7 @@ conflict-yours = Uw waarde
 conflict-empty = leeg
 sign-in-interrupted = Uw sessie is beëindigd. Meld u aan om verder te gaan.
 sign-in-resumed = U bent weer aangemeld. Controleer de gegevens en ga verder.
+form-already-sent = U hebt dit formulier al verstuurd. Er is niets een tweede keer uitgevoerd.
 order-step-domains = Domeinen
 order-step-registrant = Houder
 order-step-servers = Nameservers

@@ -6,7 +6,7 @@ use askama::Template;
 #[derive(Clone, Debug, Template)]
 #[template(
     ext = "html",
-    source = r#"{% if let Some(text) = unsupported %}<p data-no-passkeys>{{ text }}</p>{% endif %}<form class="factor" action="{{ form.action }}" method="post" data-passkey="{{ method }}" data-options="{{ options }}" hidden>{% for field in form.fields %}{{ field }}{% endfor %}<input type="hidden" name="passkey" value=""><p class="err" role="alert" data-error="{{ error }}"></p><button class="btn{% if form.is_primary %} go{% endif %}" type="submit">{{ form.button }}</button></form>"#
+    source = r#"{% if let Some(text) = unsupported %}<p data-no-passkeys>{{ text }}</p>{% endif %}<form class="factor" action="{{ form.action }}" method="post" data-passkey="{{ method }}" data-options="{{ options }}" hidden>{% for field in form.fields %}{{ field }}{% endfor %}{{ crate::forms::repeats::id_field() }}<input type="hidden" name="passkey" value=""><p class="err" role="alert" data-error="{{ error }}"></p><button class="btn{% if form.is_primary %} go{% endif %}" type="submit">{{ form.button }}</button></form>"#
 )]
 pub struct PasskeyForm {
     pub form: Form,

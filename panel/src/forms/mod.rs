@@ -32,6 +32,7 @@ mod error;
 pub(crate) mod field_errors;
 pub(crate) mod file_upload;
 pub(crate) mod pasted_names;
+pub(crate) mod repeats;
 pub(crate) mod sealed_field;
 pub(crate) mod typed_input;
 mod types;

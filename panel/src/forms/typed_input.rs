@@ -26,7 +26,7 @@ const NOBODY: &str = "";
 const BACK_BYTES_MAX: usize = 48 << 10;
 const SIGN_IN_BYTES_MAX: usize = 180 << 10;
 /// The routes that get a review's ticket instead of typed input.
-const TICKET_ROUTES: [&str; 4] = ["/apply", "/apply-all", "/prove", "/back"];
+pub const TICKET_ROUTES: [&str; 4] = ["/apply", "/apply-all", "/prove", "/back"];
 
 #[derive(Serialize, Deserialize)]
 struct Submission {

@@ -10,6 +10,7 @@ pub(crate) mod public_frame;
 
 use crate::{
     components::{Alert, Icon, Page, Shape},
+    forms::{repeats::RequestKind, typed_input},
     i18n::Texts,
     pages::auth::roles,
     request_context::RequestContext,
@@ -32,6 +33,10 @@ struct Layout<'a> {
     /// A page has one of these two frames.
     user: Option<UserFrame>,
     public: Option<PublicFrame>,
+    /// If the page answers a form: what the browser's history gets in place of that request. Empty means its own URL.
+    history_url: Option<&'a str>,
+    /// Whether that form has changed something.
+    is_result: bool,
 }
 
 struct UserFrame {
@@ -75,10 +80,17 @@ fn user_frame(ctx: &RequestContext, page: &Page, user: &User) -> UserFrame {
 }
 
 /// The whole document.
-pub fn render(ctx: &RequestContext, page: &Page) -> String {
+pub fn render(ctx: &RequestContext, page: &Page, kind: RequestKind) -> String {
     let user = ctx.current_user.as_ref().map(|current| user_frame(ctx, page, &current.user));
     let public = user.is_none().then(|| PublicFrame::new(ctx));
-    let layout = Layout { texts: ctx.texts, brand: Brand::load(&ctx.view, ctx.texts), page, user, public };
+    let history_url = match kind {
+        RequestKind::Get => None,
+        _ if ctx.is_public => Some(""),
+        _ => Some(typed_input::nearest_page(&ctx.url)),
+    };
+    let is_result = kind == RequestKind::Change;
+    let brand = Brand::load(&ctx.view, ctx.texts);
+    let layout = Layout { texts: ctx.texts, brand, page, user, public, history_url, is_result };
     layout.render().unwrap_or_else(|error| {
         tracing::error!(%error, "failed to render a page");
         String::new()

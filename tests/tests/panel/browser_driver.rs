@@ -282,12 +282,6 @@ impl Browser {
         self.wait_for_page_end().await;
     }
 
-    /// Goes one page back. If that page came from a form, the form is sent again.
-    pub async fn back_and_resend(&self) {
-        self.client.back().await.expect("an earlier page");
-        self.resend().await;
-    }
-
     /// Sends the form again from which this page came.
     pub async fn resend(&self) {
         self.client.refresh().await.expect("a page to reload");

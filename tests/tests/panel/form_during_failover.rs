@@ -42,7 +42,7 @@ async fn form_survives_leader_failure() {
         browser.is_done().await
     };
     browser.wait_until("the renewal", renew).await;
-    browser.back_and_resend().await;
-    browser.wait_for_done().await;
+    browser.back_to("Node 1").await;
+    browser.resend().await;
     assert_eq!(year_of_expiry(&registry), before + 3);
 }

@@ -86,6 +86,8 @@ impl Browser<'_> {
     pub async fn submit(self, form: &HtmlForm, typed: &[(String, String)]) -> Checked<TestResponse> {
         let typed: BTreeMap<String, String> = typed.iter().cloned().collect();
         let kept = form.fields.iter().filter(|it| it.kind == "hidden" || !typed.contains_key(&it.name));
+        // Trials send one form many times, and none of them is a second click.
+        let kept = kept.filter(|it| it.name != "once");
         let mut fields: Fields = kept.filter_map(|it| Some((it.name.clone(), it.value.clone()?))).collect();
 
         for (name, value) in typed {

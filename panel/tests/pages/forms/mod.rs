@@ -2,6 +2,7 @@
 
 mod limits;
 mod reasons;
+mod repeats;
 mod stored_values;
 mod typed_input;
 mod untouched_fields;

@@ -1,0 +1,151 @@
+//! A form that has changed something does nothing when it is sent again.
+//!
+//! Each form that is shown has a random id. The node remembers the forms that have begun a command, and leads a repeat to
+//! where the first one led. No other node knows of them, so the script also takes such a request out of the browser's
+//! history. A review needs neither: each node finds its command in the journal.
+
+use super::typed_input;
+use crate::{
+    components::{Alert, Field, Severity},
+    page_error::PageError,
+    page_response::{PageResponse, PageResult},
+    request_context::{Params, RequestContext},
+    routes::Route,
+    shared_context::random_bytes,
+};
+use axum::http::Uri;
+use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
+use net::ThrottleTable;
+use registry::Unavailable;
+use ring::digest;
+use std::sync::Arc;
+use tokio::sync::{Mutex, OwnedMutexGuard};
+
+const ID_FIELD: &str = "once";
+/// The query parameter of a page that stands in for a form's result. The script also has it.
+const ALREADY_SENT: &str = "already-sent";
+/// How many forms are remembered. One more replaces the oldest.
+const REMEMBERED_MAX: usize = 10_000;
+
+/// Where the repeat of a form leads. `None`: the form has done nothing. It is locked while the form is handled.
+type Destination = Mutex<Option<String>>;
+
+/// The forms that are being handled or have changed something, by their fingerprints.
+#[derive(Default)]
+pub struct SentForms(parking_lot::Mutex<ThrottleTable<Vec<u8>, Arc<Destination>, REMEMBERED_MAX>>);
+
+/// The kind of request that a page answers.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum RequestKind {
+    Get,
+    /// A form that can be sent again.
+    Form,
+    /// A form that has changed something.
+    Change,
+}
+
+/// The hidden field that the templates give each form with the method POST.
+pub fn id_field() -> Field {
+    Field::hidden(ID_FIELD, URL_SAFE_NO_PAD.encode(random_bytes::<16>()))
+}
+
+/// Tells the user why they see this page instead of a form's result.
+pub fn notice(ctx: &RequestContext, kind: RequestKind) -> Option<Alert> {
+    let is_repeat = kind == RequestKind::Get && ctx.query.has(ALREADY_SENT);
+    is_repeat.then(|| Alert::new(Severity::Info, ctx.t("form-already-sent")))
+}
+
+/// A form with an id, as it was sent.
+pub struct SentForm {
+    fingerprint: Vec<u8>,
+    url: String,
+}
+
+impl SentForm {
+    /// Takes the id out of the fields, so that no later form carries it on. `None`: the form needs no protection, or has
+    /// no id.
+    pub fn take(form: &mut Params, uri: &Uri) -> Option<SentForm> {
+        if !form.has(ID_FIELD) {
+            return None;
+        }
+        let url = uri.path_and_query()?.to_string();
+
+        // After Back, a form can have the same id and other input. That is no repeat.
+        let mut hash = digest::Context::new(&digest::SHA256);
+        for text in form.0.iter().flat_map(|(name, value)| [name, value]).chain([&url]) {
+            hash.update(&text.len().to_be_bytes());
+            hash.update(text.as_bytes());
+        }
+        form.0.retain(|(name, _)| name != ID_FIELD);
+
+        if typed_input::TICKET_ROUTES.contains(&uri.path()) {
+            return None;
+        }
+        Some(SentForm { fingerprint: hash.finish().as_ref().to_vec(), url })
+    }
+
+    /// Runs the route's handler, unless this form has changed something before. A second click waits for the first.
+    pub async fn handle(self, ctx: &RequestContext, route: &Route) -> PageResult {
+        let forms = &ctx.panel.memory.sent_forms.0;
+        let destination = forms.lock().record(self.fingerprint.clone(), Arc::default()).clone();
+        let destination = destination.lock_owned().await;
+        if let Some(to) = &*destination {
+            return Ok(PageResponse::Redirect(to.clone()));
+        }
+
+        let page = if ctx.is_public { self.url.as_str() } else { typed_input::nearest_page(&self.url) };
+        let separator = if page.contains('?') { '&' } else { '?' };
+        let to = Some(format!("{page}{separator}{ALREADY_SENT}=yes"));
+        let mut attempt = Attempt { ctx, fingerprint: self.fingerprint, destination, to };
+
+        let answer = (route.handler)(ctx.clone()).await;
+        attempt.finish(&answer);
+        answer
+    }
+}
+
+/// Whether a form that has begun a command must not be sent again. One that was refused may be, and so may a download.
+pub fn is_final(answer: &PageResult) -> bool {
+    matches!(
+        answer,
+        Ok(PageResponse::Page(_)
+            | PageResponse::PageWithCookie { .. }
+            | PageResponse::Redirect(_)
+            | PageResponse::RedirectWithCookie { .. })
+            | Err(PageError::Unavailable(Unavailable::Unknown { .. }) | PageError::Internal(_))
+    )
+}
+
+/// A form that is being handled. It is remembered on drop, because a second click cancels the first request, but not a
+/// command that is on its way.
+struct Attempt<'c> {
+    ctx: &'c RequestContext,
+    fingerprint: Vec<u8>,
+    destination: OwnedMutexGuard<Option<String>>,
+    /// Where a repeat leads if a command was begun.
+    to: Option<String>,
+}
+
+impl Attempt<'_> {
+    fn finish(&mut self, answer: &PageResult) {
+        if let Ok(PageResponse::Redirect(to)) = answer {
+            self.to = Some(to.clone());
+        } else if !is_final(answer) {
+            self.to = None;
+        }
+    }
+}
+
+impl Drop for Attempt<'_> {
+    fn drop(&mut self) {
+        if self.ctx.log.has_acted() {
+            *self.destination = self.to.take();
+        }
+
+        // The table and this attempt have a reference each. A further one is that of a repeat that waits.
+        let mut forms = self.ctx.panel.memory.sent_forms.0.lock();
+        if self.destination.is_none() && Arc::strong_count(OwnedMutexGuard::mutex(&self.destination)) <= 2 {
+            forms.remove(&self.fingerprint);
+        }
+    }
+}

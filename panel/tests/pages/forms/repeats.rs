@@ -1,0 +1,48 @@
+//! A form without a review does its work once. The crawler of the demonstration sends all the others twice.
+
+use crate::harness::{Harness, TestResponse, assert_has, hidden_field};
+use registry::cases;
+
+async fn new_id(harness: &Harness) -> String {
+    hidden_field(&harness.get("", "/abuse").await, "once")
+}
+
+async fn report(harness: &Harness, id: &str, text: &str) -> TestResponse {
+    let fields = [("urls", "alpha-name.test"), ("category", "spam"), ("text", text), ("once", id)];
+    Box::pin(harness.post("", "/abuse", &fields)).await
+}
+
+fn case_count(harness: &Harness) -> usize {
+    (1..10).filter(|number| cases::by_number(&harness.view(), *number).unwrap().is_some()).count()
+}
+
+#[tokio::test]
+async fn a_second_click_or_a_reload_opens_no_second_case() {
+    let harness = Harness::new();
+    let id = new_id(&harness).await;
+    let (receipt, second) = tokio::join!(report(&harness, &id, "Spam"), report(&harness, &id, "Spam"));
+    assert_eq!((receipt.status, second.status), (200, 303));
+    assert_has(&receipt, &["data-result"]);
+
+    let reloaded = report(&harness, &id, "Spam").await;
+    assert_has(&harness.get("", &reloaded.location).await, &["already sent this form"]);
+    assert_eq!(case_count(&harness), 1);
+
+    // Other input is no repeat, and neither is the same input in a new form.
+    assert_eq!(report(&harness, &id, "More spam").await.status, 200);
+    assert_eq!(report(&harness, &new_id(&harness).await, "Spam").await.status, 200);
+}
+
+#[tokio::test]
+async fn a_form_is_not_repeated_after_a_lost_outcome_but_after_an_error() {
+    let harness = Harness::new();
+    let id = new_id(&harness).await;
+    for _ in 0..2 {
+        assert_eq!(report(&harness, &id, "").await.status, 422);
+    }
+
+    harness.lose_responses_after(0);
+    assert_eq!(report(&harness, &id, "Spam").await.status, 503);
+    assert_eq!(report(&harness, &id, "Spam").await.status, 303);
+    assert_eq!(case_count(&harness), 1);
+}
