@@ -1,11 +1,14 @@
 //! Follows every link and submits every form of the demonstration, as each role. Each role has one of the languages. No
 //! page may be missing, forbidden or broken, or lack a text. A form may refuse the crawler's input only for a reason
-//! that `crawler.toml` lists.
+//! that `crawler.toml` lists. Each form that is accepted is sent twice, and nothing may happen the second time.
 //!
 //! The demonstration has thousands of objects, so the crawler opens a few pages of each kind. It fills in forms, confirms
 //! their reviews, and opens the pages to which they lead. CI has only the `MAIN_ROLES`.
 
-use crate::panel::http_client::{Client, HtmlField, HtmlForm, Response};
+use crate::panel::{
+    http_client::{Client, HtmlField, HtmlForm, Response},
+    repeated_forms::{self, Repeat},
+};
 use panel::{routes, server::percent_encode};
 use registry::auth::Role;
 use std::{
@@ -65,7 +68,8 @@ fn crawl(is_wanted: fn(Role) -> bool) {
         let samples = if MAIN_ROLES.contains(&role) { 2 } else { 1 };
         let mut crawler = Crawler { client: &mut client, user, samples, ids: &ids, log: Log::default() };
         crawler.run();
-        let Log { findings: found, pages, forms, confirmed, .. } = crawler.log;
+        let Log { findings: found, pages, forms, confirmed, repeats, .. } = crawler.log;
+        repeated_forms::assert_nothing_happened_twice(&registry, &crawler.user, &repeats);
         totals = [totals[0] + pages.values().sum::<usize>(), totals[1] + forms.len(), totals[2] + confirmed];
         println!("up to {role} ({language}): {totals:?} pages, forms and confirmed changes");
         findings += found;
@@ -148,6 +152,7 @@ struct Log {
     forms: BTreeSet<String>,
     urls: BTreeSet<String>,
     confirmed: usize,
+    repeats: Vec<Repeat>,
     findings: usize,
 }
 
@@ -229,7 +234,7 @@ impl Crawler<'_> {
         let body = pairs.join("&");
 
         let page = match form.is_post {
-            true => self.request(&form.action, Some(&body), from),
+            true => self.post_twice(form, &body, from),
             false => self.request(&format!("{}?{body}", form.action), None, from),
         };
         let is_confirmation = |form: &HtmlForm| form.action.starts_with("/apply");
@@ -252,6 +257,34 @@ impl Crawler<'_> {
         {
             self.submit(&review, &format!("{from}, {}", form.action));
         }
+    }
+
+    /// Sends a form, and then again as a second click or a reload does. Returns the first result.
+    fn post_twice(&mut self, form: &HtmlForm, body: &str, from: &str) -> Option<Response> {
+        let sent = calendar::now();
+        let page = self.request(&form.action, Some(body), from);
+        // Too many wrong passwords or codes would lock the crawler out. Each download is rightly recorded.
+        if page.as_ref().is_none_or(|page| page.status == 422) {
+            return page;
+        }
+
+        let resent = calendar::now();
+        let second = self.client.send(&form.action, Some(body)).expect("a response to the repeat");
+        assert!(second.status < 500, "{} fails the second time: {}", form.action, second.text);
+        if second.status == 303 {
+            self.client.get(second.location.split('#').next().unwrap_or_default());
+        }
+        let route = route_of(&form.action);
+        let is_public =
+            routes::all().iter().any(|it| it.path == route && it.access == routes::RouteAccess::Public);
+        let url = form.action.clone();
+        self.log.repeats.push(Repeat {
+            url,
+            is_public,
+            first: sent..resent,
+            second: resent..calendar::now(),
+        });
+        page
     }
 
     /// Sends a request and follows its redirects. `None`: it led to no page, which may be a finding.

@@ -22,6 +22,7 @@ mod lookup_page;
 mod made_up_language;
 mod onboarding;
 mod registrar_lists;
+mod repeated_forms;
 mod staff_jobs;
 mod stolen_password;
 mod support;
