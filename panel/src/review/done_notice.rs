@@ -6,7 +6,8 @@ use crate::{
     request_context::RequestContext,
 };
 use registry::{
-    Actor, Outcome, Reply, SvTrid, domain::TransferStatus, engine::journal::JournalRow, types::idn, view,
+    Actor, Outcome, Reply, SvTrid, auth::approval, domain::TransferStatus, engine::journal::JournalRow,
+    types::idn, view,
 };
 
 /// How far back the journal is searched. The page is requested right after the change.
@@ -15,17 +16,16 @@ const ROWS_SEARCHED: usize = 5000;
 /// The message for the change in the query's `done`.
 pub fn from_query(ctx: &RequestContext) -> Option<Alert> {
     let svtrid: SvTrid = ctx.query.get("done").parse().ok()?;
-    (!is_request_of_another_user(ctx, svtrid)).then(|| for_change(ctx, svtrid))
+    (!is_request_without_news(ctx, svtrid)).then(|| for_change(ctx, svtrid))
 }
 
-/// Authors send the address of their request to the colleague who is to approve it.
-fn is_request_of_another_user(ctx: &RequestContext, svtrid: SvTrid) -> bool {
+/// "Sent for approval" is only for the author, who may pass the address on to a colleague, and only while the request waits.
+fn is_request_without_news(ctx: &RequestContext, svtrid: SvTrid) -> bool {
     let Some(current) = ctx.current_user.as_ref() else { return false };
-    let row = view::recent_journal_row(&ctx.view, svtrid, ROWS_SEARCHED).ok().flatten();
-    row.is_some_and(|row| {
-        row.by.user_name() != Some(current.user.name.as_str())
-            && matches!(row.outcome, Outcome::Done(Reply::ApprovalRequested { .. }))
-    })
+    let Ok(Some(row)) = view::recent_journal_row(&ctx.view, svtrid, ROWS_SEARCHED) else { return false };
+    let Outcome::Done(Reply::ApprovalRequested { number, .. }) = row.outcome else { return false };
+    let is_pending = approval::by_number(&ctx.view, number).is_ok_and(|it| it.is_pending(ctx.state_time()));
+    !is_pending || row.by.user_name() != Some(current.user.name.as_str())
 }
 
 pub fn for_change(ctx: &RequestContext, svtrid: SvTrid) -> Alert {

@@ -1,6 +1,6 @@
 //! A change that is made already, or waits already, is not written again.
 
-use crate::harness::{Harness, add_user, assert_has, confirm};
+use crate::harness::{Harness, add_user, assert_has, assert_lacks, confirm};
 use registry::auth::Role;
 
 const REASON: (&str, &str) = ("reason", "case 4711");
@@ -39,4 +39,17 @@ async fn a_bulk_action_writes_only_the_domains_that_change() {
 
     assert_has(&hold("alpha-name.test beta-name.test").await, &["2 of 2 domains completed"]);
     assert_eq!(harness.domain("alpha-name.test"), held);
+}
+
+#[tokio::test]
+async fn an_approved_request_no_longer_says_that_it_was_sent_for_approval() {
+    let harness = Harness::new();
+    harness.operate(add_user("second", Role::Administrator, None));
+    let review = harness.post("administrator", "/registrars/alpha/suspend", &[REASON]).await;
+    let path = confirm(&harness, "administrator", &review).await.location;
+    assert_has(&harness.get("administrator", &path).await, &["id=\"done\""]);
+
+    let grant = registry::Command::ApprovalGrant(registry::auth::approval::ApprovalGrant::new(1));
+    harness.run_ok(&harness.user("second").actor(""), grant);
+    assert_lacks(&harness.get("administrator", &path).await, &["id=\"done\""]);
 }
