@@ -75,6 +75,17 @@ fn fingerprint(draft: &MonthClosed) -> String {
     hex(&auth::token(format!("{all:?}{rates:?}").as_bytes()))
 }
 
+fn rates_card(ctx: &RequestContext, month: Month, rates: &str) -> Card {
+    let form = Form::new("/close-month", RatesForm::fields(ctx, month, rates), ctx.t("billing-rates-apply"));
+    Card::untitled().section(Form { uses_get: true, ..form })
+}
+
+/// `page`, for an error that the user can correct. It has the rates as they were typed.
+fn correction_page(ctx: &RequestContext, page: &Page, month: Month, rates: &str) -> Page {
+    let page = page.clone().button(Button::new("/close-month", ctx.t("back")));
+    if rates.is_empty() { page } else { page.block(rates_card(ctx, month, rates)) }
+}
+
 /// An error that the user can correct is shown on `page`.
 async fn execute(ctx: &RequestContext, page: &Page, request: CloseMonth) -> Result<MonthClosed, PageError> {
     let text = match request.execute(&ctx.operation_context()?).await.map_err(PageError::from) {
@@ -82,7 +93,7 @@ async fn execute(ctx: &RequestContext, page: &Page, request: CloseMonth) -> Resu
         Err(PageError::Refused(refusal)) => refusal_messages::refusal_message(ctx.texts, &refusal),
         other => return other,
     };
-    Err(text).or_show(&page.clone().button(Button::new("/close-month", ctx.t("back"))))
+    Err(text).or_show(page)
 }
 
 fn font_warning(ctx: &RequestContext, closed: &MonthClosed) -> Option<Block> {
@@ -219,7 +230,7 @@ async fn review(ctx: &RequestContext, wanted: Option<Month>, rates: &str) -> Res
     }
 
     let request = request(month, rates, true);
-    let draft = execute(ctx, &page, request.clone()).await?;
+    let draft = execute(ctx, &correction_page(ctx, &page, month, rates), request.clone()).await?;
     let (waiting, currencies) = waiting(ctx, month, &request)?;
     page.blocks.extend(font_warning(ctx, &draft));
     page.blocks.extend(rate_warnings(ctx, &draft));
@@ -229,9 +240,7 @@ async fn review(ctx: &RequestContext, wanted: Option<Month>, rates: &str) -> Res
     let offered = Some(offered.trim()).filter(|text| !text.is_empty());
     if draft.invoices.is_empty() {
         if let Some(offered) = offered {
-            let fields = RatesForm::fields(ctx, month, offered);
-            let form = Form::new("/close-month", fields, ctx.t("billing-rates-apply"));
-            page = page.block(Card::untitled().section(Form { uses_get: true, ..form }));
+            page = page.block(rates_card(ctx, month, offered));
         }
         return Ok(page);
     }
@@ -265,9 +274,10 @@ pub async fn close(ctx: RequestContext) -> PageResult {
 
     let ctx = RequestContext { view: ctx.latest_view().await, ..ctx };
     let mut page = page(&ctx, Some(month));
+    let correction = correction_page(&ctx, &page, month, &rates);
 
     // The drafts or the rates may have changed since the user reviewed them.
-    let draft = execute(&ctx, &page, request(month, &rates, true)).await?;
+    let draft = execute(&ctx, &correction, request(month, &rates, true)).await?;
     if !draft.invoices.is_empty() && fingerprint(&draft) != reviewed {
         let page = review(&ctx, Some(month), &rates).await?;
         return Ok(PageResponse::form_error(page, ctx.t("billing-drafts-changed")));
@@ -279,7 +289,8 @@ pub async fn close(ctx: RequestContext) -> PageResult {
     }
 
     let closed =
-        execute(&ctx, &page, CloseMonth { force: confirm_rates, ..request(month, &rates, false) }).await?;
+        execute(&ctx, &correction, CloseMonth { force: confirm_rates, ..request(month, &rates, false) })
+            .await?;
     page.blocks.extend(font_warning(&ctx, &closed));
     let MonthClosed { invoices, held, .. } = closed;
     page =

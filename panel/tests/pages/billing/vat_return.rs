@@ -103,6 +103,10 @@ async fn a_corrected_exchange_rate_is_reviewed_and_then_issued() {
     harness.run_ok(&Actor::operator("test").with_reason("fee"), Command::ManualEntry(entry));
     advance_days(&harness, 32);
 
+    let mistyped = harness.get("finance", "/close-month?month=2026-01&rates=USD%3D0.9x").await;
+    assert_eq!(mistyped.status, 422);
+    assert_has(&mistyped, &["name=\"rates\"", "value=\"USD=0.9x\""]);
+
     // The form that issues has the only field of the rates.
     let draft = harness.get("finance", "/close-month?month=2026-01&rates=USD%3D0.92").await;
     assert_eq!(draft.text.matches("name=\"rates\"").count(), 1);
