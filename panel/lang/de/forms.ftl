@@ -9,6 +9,7 @@ conflict-empty = leer
 sign-in-interrupted = Ihre Sitzung ist beendet. Melden Sie sich an, um fortzufahren.
 sign-in-resumed = Sie sind wieder angemeldet. Prüfen Sie die Angaben und fahren Sie fort.
 form-already-sent = Sie haben dieses Formular bereits gesendet. Nichts wurde ein zweites Mal ausgeführt.
+form-detour-too-large = Dieses Formular enthält zu viele Eingaben, um sie aufzubewahren. Speichern Sie zuerst Ihre Änderungen.
 order-step-domains = Domains
 order-step-registrant = Inhaber
 order-step-servers = Nameserver

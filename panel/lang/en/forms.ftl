@@ -9,6 +9,7 @@ conflict-empty = empty
 sign-in-interrupted = Your session has ended. Sign in to continue where you left off.
 sign-in-resumed = You’re signed in again. Check the details, then continue.
 form-already-sent = You’ve already sent this form. Nothing was done a second time.
+form-detour-too-large = This form has too much input to keep it for you. Save your changes first.
 order-step-domains = Domains
 order-step-registrant = Registrant
 order-step-servers = Name servers

@@ -9,6 +9,7 @@ conflict-empty = vide
 sign-in-interrupted = Votre session est terminée. Connectez-vous pour reprendre.
 sign-in-resumed = Votre session est rétablie. Vérifiez les informations, puis continuez.
 form-already-sent = Vous avez déjà envoyé ce formulaire. Rien n’a été exécuté une seconde fois.
+form-detour-too-large = Ce formulaire contient trop de données pour les conserver. Enregistrez d’abord vos modifications.
 order-step-domains = Domaines
 order-step-registrant = Titulaire
 order-step-servers = Serveurs de noms

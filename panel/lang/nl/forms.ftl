@@ -9,6 +9,7 @@ conflict-empty = leeg
 sign-in-interrupted = Uw sessie is beëindigd. Meld u aan om verder te gaan.
 sign-in-resumed = U bent weer aangemeld. Controleer de gegevens en ga verder.
 form-already-sent = U hebt dit formulier al verstuurd. Er is niets een tweede keer uitgevoerd.
+form-detour-too-large = Dit formulier bevat te veel invoer om te bewaren. Sla eerst uw wijzigingen op.
 order-step-domains = Domeinen
 order-step-registrant = Houder
 order-step-servers = Nameservers

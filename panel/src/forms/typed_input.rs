@@ -1,4 +1,4 @@
-//! Keeps what a user typed, for a review's Back button and across a new sign-in.
+//! Keeps what a user typed, for a review's Back button, during a detour to another form, and across a new sign-in.
 //!
 //! The browser carries the input in a sealed field, so no node stores it. To restore it, the page with the form is opened
 //! as by GET and filled in. Nothing is ever submitted again without the user.
@@ -19,12 +19,16 @@ use serde::{Deserialize, Serialize};
 
 /// The hidden field with the sealed input.
 pub const FIELD: &str = "typed";
+/// The query parameter with the sealed input of a form that the user has left for another one.
+pub const DETOUR: &str = "detour";
 const SEAL_KIND: &str = "panel input";
 /// The owner of input that came without a session.
 const NOBODY: &str = "";
 /// The most input that is kept, in bytes. A form has a size limit, and a review also carries its command.
 const BACK_BYTES_MAX: usize = 48 << 10;
 const SIGN_IN_BYTES_MAX: usize = 180 << 10;
+/// A URL must fit into the head of a request.
+const DETOUR_BYTES_MAX: usize = 16 << 10;
 /// The routes that get a review's ticket instead of typed input.
 pub const TICKET_ROUTES: [&str; 4] = ["/apply", "/apply-all", "/prove", "/back"];
 
@@ -53,8 +57,8 @@ fn seal(ctx: &RequestContext, owner: &str, fallback: &str, bytes_max: usize) -> 
     sealed_field::seal(ctx, SEAL_KIND, owner, &submission).ok()
 }
 
-fn open(ctx: &RequestContext, owner: &str) -> Option<Submission> {
-    let submission: Submission = sealed_field::open(ctx, SEAL_KIND, owner, ctx.form.get(FIELD))?;
+fn open(ctx: &RequestContext, owner: &str, sealed: &str) -> Option<Submission> {
+    let submission: Submission = sealed_field::open(ctx, SEAL_KIND, owner, sealed)?;
     (ctx.state_time() < submission.at.plus_ms(DAY_MS)).then_some(submission)
 }
 
@@ -88,8 +92,28 @@ pub fn keep_for_sign_in(ctx: &RequestContext) -> Option<String> {
     seal(ctx, NOBODY, nearest_page(&ctx.url), SIGN_IN_BYTES_MAX)
 }
 
+/// Leaves `form` for the page `to`, which has a query. That page passes [`DETOUR`] on to the URL that leads back.
+pub fn begin_detour(ctx: &RequestContext, form: Page, to: &str) -> PageResult {
+    Ok(match seal(ctx, &ctx.current_user()?.user.name, &ctx.url, DETOUR_BYTES_MAX) {
+        Some(sealed) => PageResponse::Redirect(format!("{to}&{DETOUR}={sealed}")),
+        None => PageResponse::form_error(form, ctx.t("form-detour-too-large")),
+    })
+}
+
+/// The form that the user left, filled in. What the query has replaces what was typed. `None`: there was no detour.
+pub async fn end_detour(ctx: &RequestContext) -> Option<Page> {
+    let sealed = ctx.query.non_empty(DETOUR)?;
+    let mut submission = open(ctx, &ctx.current_user.as_ref()?.user.name, &sealed)?;
+    submission.fields.retain(|(name, _)| !ctx.query.has(name));
+
+    // Without the parameter, the page that is opened here doesn't come here again.
+    let mut ctx = ctx.clone();
+    ctx.query.0.retain(|(name, _)| name != DETOUR);
+    restore(&ctx, &submission).await.map(|(_, page)| page)
+}
+
 pub async fn back(ctx: RequestContext) -> PageResult {
-    let Some(submission) = open(&ctx, &ctx.current_user()?.user.name) else {
+    let Some(submission) = open(&ctx, &ctx.current_user()?.user.name, ctx.form.get(FIELD)) else {
         return Ok(PageResponse::Redirect("/".into()));
     };
     Ok(match restore(&ctx, &submission).await {
@@ -102,7 +126,7 @@ pub async fn back(ctx: RequestContext) -> PageResult {
 
 /// The review or the form that a sign-in interrupted. `ctx` has the new session. `None`: there is none for this user.
 pub async fn resume(ctx: &RequestContext) -> Option<(RequestContext, Page)> {
-    let submission = open(ctx, NOBODY)?;
+    let submission = open(ctx, NOBODY, ctx.form.get(FIELD))?;
     let notice = Alert::new(Severity::Info, ctx.t("sign-in-resumed"));
     if !TICKET_ROUTES.contains(&path_of(&submission.url)) {
         return restore(ctx, &submission).await.map(|(ctx, page)| (ctx, page.alert(notice)));

@@ -141,14 +141,16 @@ async fn many_domains_get_a_new_name_server() {
 async fn an_heir_gets_a_contact_and_the_domain() {
     let harness = Harness::new();
     let clerk = clerk(&harness);
-    let link = "/contacts/new?domain=beta-name.test";
-    assert_has(&clerk.get("/domains/beta-name.test/update").await, &[link]);
+    let path = "/domains/beta-name.test/update";
+    assert_has(&clerk.get(path).await, &["name=\"new-registrant\""]);
+    let typed = [("owner", "beta-owner"), ("servers", "ns1.beta-dns.example"), ("new-registrant", "yes")];
+    let link = harness.post(CLERK, path, &typed).await.location;
 
-    let review = fill(clerk, &clerk.get(link).await, &HEIR).await;
+    let review = fill(clerk, &clerk.get(&link).await, &HEIR).await;
     let created = confirm(clerk, review).await;
     let form = clerk.get(&created.location).await;
     assert_eq!(last_form(&form).action, "/domains/beta-name.test/update");
-    assert_has(&form, &["saved yet"]);
+    assert_has(&form, &["saved yet", "ns1.beta-dns.example</textarea>"]);
     approve(&harness, &request(&harness, fill(clerk, &form, &[]).await).await).await;
 
     let heir =

@@ -18,7 +18,7 @@ use crate::{
         Severity, Table,
     },
     csv_export, field_changes,
-    forms::{self, Optional, OrShow, Reason, form},
+    forms::{self, Optional, OrShow, Reason, form, typed_input::DETOUR},
     history::History,
     layout::object_page::{self, DeleteForm, ObjectPage},
     list_query::ListQuery,
@@ -55,6 +55,7 @@ form! {
     /// The domain for which a new contact is meant, as its registrant.
     struct PurposeForm(ctx, name: &DomainName) {
         domain: Optional => hidden(name),
+        detour: Optional => hidden(detour(ctx)),
     }
 }
 
@@ -425,15 +426,28 @@ fn waiting_domain(ctx: &RequestContext) -> Result<Option<(DomainName, String)>, 
     Ok(Some((name, registrar::handle_of(&ctx.view, found.sponsor)?)))
 }
 
+/// What was typed into the form of the waiting domain, sealed.
+fn detour(ctx: &RequestContext) -> &str {
+    if ctx.form.has(DETOUR) { ctx.form.get(DETOUR) } else { ctx.query.get(DETOUR) }
+}
+
+/// The form of the waiting domain, as the user left it.
+fn domain_form_url(ctx: &RequestContext, name: &DomainName) -> String {
+    format!("{}/update?{DETOUR}={}", domain::path(name.as_str()), percent_encode(detour(ctx)))
+}
+
 pub fn new_page(ctx: &RequestContext) -> Result<Page, PageError> {
     let (name, sponsor) = waiting_domain(ctx)?.unzip();
     let mut fields = Vec::from_iter(sponsor_field::field(ctx, sponsor)?);
     fields.extend(forms::edit::fields(ctx, form::all_fields(ctx, None, HandleForm::fields(ctx))));
     fields.extend(name.iter().flat_map(|name| PurposeForm::fields(ctx, name)));
 
-    let page = form_page(ctx, ctx.t("new-contact"), "/contacts/new".into(), fields);
+    let mut page = form_page(ctx, ctx.t("new-contact"), "/contacts/new".into(), fields);
     Ok(match name {
         Some(name) => {
+            for form in page.forms_mut() {
+                form.back = Some(Button::new(domain_form_url(ctx, &name), ctx.t("back")));
+            }
             page.subtitle(ctx.t_args("contact-for-domain", &[("name", domain::unicode(&name).into())]))
         }
         None => page,
@@ -448,7 +462,7 @@ pub async fn create(ctx: RequestContext) -> PageResult {
 
     let next = match waiting_domain(&ctx)? {
         Some((name, _)) => {
-            format!("{}/update?owner={}", domain::path(name.as_str()), percent_encode(&handle))
+            format!("{}&owner={}", domain_form_url(&ctx, &name), percent_encode(&handle))
         }
         None => path(&handle),
     };

@@ -40,6 +40,8 @@ use registry::{
     types::epp_status::{Status, Statuses},
 };
 
+/// The button that leaves the form for that of a new contact.
+const NEW_REGISTRANT: &str = "new-registrant";
 /// The length of a generated authinfo, and its characters, which are easy to tell apart. It passes the strictest
 /// policy even if it happens to have a pattern, or only one case.
 const AUTHINFO_LEN: usize = 28;
@@ -537,10 +539,13 @@ async fn page(
 ) -> Result<Page, PageError> {
     let title = ctx.t_args(&format!("act-{word}-title"), &[("name", unicode(name).into())]);
     let to = return_path(ctx, action, name);
-    let fields = form_fields(ctx, action, name, domain)?;
-    let has_registrant = fields.iter().any(|field| field.name == "owner");
-    let new_registrant = (has_registrant && can_open(ctx, "/contacts/new"))
-        .then(|| Button::new(format!("/contacts/new?domain={name}"), ctx.t("new-registrant")).icon("plus"));
+    let mut fields = form_fields(ctx, action, name, domain)?;
+    if let Some(position) = fields.iter().position(|field| field.name == "owner")
+        && can_open(ctx, "/contacts/new")
+    {
+        let button = Field::new(NEW_REGISTRANT, ctx.t("new-registrant"), "yes").kind(FieldKind::Submit);
+        fields.insert(position + 1, button);
+    }
 
     let form = Form::review(ctx, format!("{}/{word}", path(name.as_str())), fields)
         .hint(ctx.t("nothing-changes-yet"))
@@ -549,7 +554,6 @@ async fn page(
         .breadcrumb("/domains", ctx.t("menu-domains"))
         .breadcrumb(to, unicode(name))
         .subtitle(ctx.t(&format!("act-{word}-text")))
-        .button(new_registrant)
         .form(form);
     pages::contact::picker::add(ctx, page, Some(domain.sponsor), "picker-no-registrant").await
 }
@@ -573,6 +577,9 @@ fn find(ctx: &RequestContext, action: DomainAction) -> Result<(DomainName, Domai
 }
 
 pub async fn form(ctx: RequestContext) -> PageResult {
+    if let Some(page) = Box::pin(forms::typed_input::end_detour(&ctx)).await {
+        return Ok(page.into());
+    }
     let (action, word) = action_in_path(&ctx)?;
     let (name, domain) = find(&ctx, action)?;
     let page = page(&ctx, action, word, &name, &domain).await?;
@@ -593,6 +600,11 @@ pub async fn form(ctx: RequestContext) -> PageResult {
 pub async fn submit(mut ctx: RequestContext) -> PageResult {
     let (action, word) = action_in_path(&ctx)?;
     let (name, domain) = find(&ctx, action)?;
+    if ctx.form.has(NEW_REGISTRANT) {
+        let form = Box::pin(page(&ctx, action, word, &name, &domain)).await?;
+        return forms::typed_input::begin_detour(&ctx, form, &format!("/contacts/new?domain={name}"));
+    }
+
     let stored = stored_fields(&ctx, action, &name, &domain)?;
     let is_unchanged = !stored.is_empty() && !forms::edit::keep_edits(&mut ctx, &stored)?;
     let form = page(&ctx, action, word, &name, &domain).await?;
