@@ -54,6 +54,8 @@ const BULK_ROUTES: [&str; 7] =
     ["/bulk", "/bulk/transfer", "/bulk/portfolio", "/apply", "/apply-all", "/prove", "/back"];
 /// A node that is further behind may not know that a session has ended, so it accepts none.
 const LAG_MAX_MS: i64 = 30_000;
+/// The exception: staff watch this page when the cluster has no leader. Like `cluster status`, it shows no registry data.
+const CLUSTER_PAGE: &str = "/cluster";
 
 const HTTP_LIMITS: HttpLimits = HttpLimits {
     head_timeout: Duration::from_secs(60),
@@ -332,7 +334,8 @@ async fn build_context(
     let now = panel.services.backend.now();
 
     let is_public = route.is_some_and(|route| route.access == RouteAccess::Public);
-    let accepts_session = !is_public && !is_behind(&view, now);
+    let is_cluster_page = route.is_some_and(|route| route.path == CLUSTER_PAGE);
+    let accepts_session = !is_public && (is_cluster_page || !is_behind(&view, now));
     let secret = if accepts_session { session_secret(&parts.headers) } else { None };
     let token = secret.map(|secret| auth::token(&secret));
     let current_user = token.map(|token| CurrentUser::find(&view, token, now)).transpose()?.flatten();

@@ -112,10 +112,12 @@
     head.checked = rows.every((row) => row.checked);
   });
 
-  // The subtitle sums up the live part, so they change together. What the reader has unfolded stays unfolded.
+  // The subtitle and the node's state change together with the live part. What the reader has unfolded stays unfolded.
   function keepLiveState(old, page) {
-    const subtitle = page.querySelector(".head .lede");
-    if (subtitle) document.querySelector(".head .lede")?.replaceWith(subtitle);
+    for (const summary of [".head .lede", ".rail .fresh"]) {
+      const fresh = page.querySelector(summary);
+      if (fresh) document.querySelector(summary)?.replaceWith(fresh);
+    }
     for (const details of old.querySelectorAll("section details")) {
       const card = details.closest("section");
       const twins = page.getElementById(card.getAttribute("aria-labelledby"))?.closest("section").querySelectorAll("details");
@@ -126,17 +128,32 @@
     }
   }
 
+  // The note goes away with the part, when that is replaced.
+  function markStale(part, updated) {
+    if (part.querySelector(".stale")) return;
+    const time = updated.toLocaleString(document.documentElement.lang, { dateStyle: "medium", timeStyle: "long", timeZone: "UTC" });
+    const textContent = `${part.dataset.staleText} ${time}`;
+    part.prepend(Object.assign(document.createElement("div"), { className: "note warn stale", textContent }));
+    say(textContent);
+  }
+
   // Live parts are asked for again every few seconds, while somebody looks and has not paused them.
   (async () => {
     const live = () => document.querySelector("[data-live]");
+    let updated = new Date();
     for (;;) {
       await new Promise((wake) => setTimeout(wake, 1000 * (live()?.dataset.live ?? 5)));
       const hasSelection = !getSelection().isCollapsed && live()?.contains(getSelection().anchorNode);
       const isInUse = hasSelection || document.querySelector("[data-live] :focus:not([data-pause], summary)");
-      if (!live() || isInUse || document.hidden || document.documentElement.dataset.paused) continue;
+      if (!live() || document.hidden || document.documentElement.dataset.paused) continue;
+      if (isInUse) {
+        if (new Date() - updated > 30000) markStale(live(), updated);
+        continue;
+      }
       // A request that hangs is given up, and the next one aborts it.
       const timeout = new Promise((wake) => setTimeout(wake, 10000));
-      await Promise.race([swap(live().id, live().dataset.url ?? location.href).catch(() => {}), timeout]);
+      const fresh = await Promise.race([swap(live().id, live().dataset.url ?? location.href).catch(() => {}), timeout]);
+      if (fresh) updated = new Date(); else markStale(live(), updated);
     }
   })();
   document.addEventListener("click", (event) => {

@@ -12,6 +12,7 @@ to-overview = Zum Posteingang
 breadcrumb = Pfad
 fresh-now = Knoten { $node } ist aktuell
 fresh-behind = Knoten { $node } liegt { $span } zurück
+live-stale = Diese Angaben sind veraltet. Letzte Aktualisierung:
 search-placeholder = Domains, Registrare, Fälle, Rechnungen suchen …
 search-placeholder-own = Domains, Kontakte, Fälle, Rechnungen suchen …
 search-pages = Seiten

@@ -12,6 +12,7 @@ to-overview = Go to inbox
 breadcrumb = Breadcrumb
 fresh-now = Node { $node } is up to date
 fresh-behind = Node { $node } is { $span } behind
+live-stale = This information is out of date. Last update:
 search-placeholder = Search domains, registrars, cases, invoices…
 search-placeholder-own = Search domains, contacts, cases, invoices…
 search-pages = Pages

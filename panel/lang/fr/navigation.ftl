@@ -12,6 +12,7 @@ to-overview = Aller à la boîte de réception
 breadcrumb = Fil d’Ariane
 fresh-now = Le nœud { $node } est à jour
 fresh-behind = Le nœud { $node } a { $span } de retard
+live-stale = Ces informations sont périmées. Dernière mise à jour :
 search-placeholder = Rechercher domaines, bureaux, dossiers, factures…
 search-placeholder-own = Rechercher domaines, contacts, dossiers, factures…
 search-pages = Pages

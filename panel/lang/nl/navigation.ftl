@@ -12,6 +12,7 @@ to-overview = Naar de inbox
 breadcrumb = Kruimelpad
 fresh-now = Node { $node } is actueel
 fresh-behind = Node { $node } loopt { $span } achter
+live-stale = Deze gegevens zijn verouderd. Laatst bijgewerkt:
 search-placeholder = Zoek domeinen, registrars, zaken, facturen…
 search-placeholder-own = Zoek domeinen, contacten, zaken, facturen…
 search-pages = Pagina’s

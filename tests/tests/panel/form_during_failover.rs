@@ -45,4 +45,10 @@ async fn form_survives_leader_failure() {
     browser.back_to("Node 1").await;
     browser.resend().await;
     assert_eq!(year_of_expiry(&registry), before + 3);
+
+    // A live part says when its node no longer answers.
+    browser.log_in_by_link(&registry, "staff").await;
+    browser.open("/cluster").await;
+    registry.kill(1);
+    browser.wait_for_text("out of date. Last update").await;
 }
