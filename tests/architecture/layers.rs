@@ -28,6 +28,7 @@ const MAY_USE: &[(&str, &[&str])] = &[
     ("architecture", &[]),
     ("workspace-features", &["namingo-node"]),
     ("bounded-xml", &[]),
+    ("decoding", &[]),
     ("epp", &["command-log", "net", "registry", "security-log", "storage", "tmch"]),
     (
         "registrar-api",
@@ -140,7 +141,9 @@ fn crates_use_only_what_is_below_them() {
     for &(name, allowed) in MAY_USE {
         let dependencies = manifests.get(name).unwrap_or_else(|| panic!("there is no crate {name}"));
         for (dependency, kind) in dependencies {
-            if dependency == "words" || dependency == "durable" || is_test_kit(dependency, kind.as_deref()) {
+            if ["words", "durable", "decoding"].contains(&dependency.as_str())
+                || is_test_kit(dependency, kind.as_deref())
+            {
                 continue;
             }
             let fine = !ours.contains(dependency.as_str()) || allowed.contains(&dependency.as_str());

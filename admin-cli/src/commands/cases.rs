@@ -1,7 +1,7 @@
 //! `namingo-admin case …`: abuse cases, court orders and disputes.
 
 use crate::{
-    input,
+    input::{self, EncodingArg},
     output::{
         self,
         columns::{KeyValues, columns},
@@ -117,6 +117,8 @@ pub struct NameFile {
     /// The file's column with the names, by its title or number [default: the one titled domain or url]
     #[arg(long, value_name = "COLUMN", requires = "file")]
     column: Option<String>,
+    #[command(flatten)]
+    encoding: EncodingArg,
     /// Only show which names would be taken and left out
     #[arg(long)]
     dry_run: bool,
@@ -129,14 +131,13 @@ impl NameFile {
             |reason: &dyn std::fmt::Display| CliError::Usage(format!("{}: {reason}", file.display()));
         let bytes = input::read_bytes(file, input::FILE_MAX)?;
         let list =
-            NameList::from_file(&bytes, ListKind::Reported, self.column.as_deref()).map_err(|error| {
-                match error {
+            NameList::from_file(&bytes, self.encoding.named, ListKind::Reported, self.column.as_deref())
+                .map_err(|error| match error {
                     NameListError::UnclearColumn(_) if self.column.is_none() => {
                         invalid(&format!("{error}. `--column` chooses one"))
                     }
                     _ => invalid(&error),
-                }
-            })?;
+                })?;
         list.notices.iter().for_each(|notice| output::note(&format!("{}: {notice}", file.display())));
         if list.names.is_empty() { Err(invalid(&"it has no names")) } else { Ok(list.names) }
     }

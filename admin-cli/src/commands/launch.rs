@@ -1,7 +1,10 @@
 //! `namingo-admin application …`
 
 use crate::{
-    input::table_file::{self, FileErrors},
+    input::{
+        EncodingArg,
+        table_file::{self, FileErrors},
+    },
     output::{
         self, Progress,
         columns::{columns, or_dash},
@@ -60,6 +63,8 @@ pub enum ApplicationCommand {
 pub struct UploadArgs {
     /// A CSV or Excel file with the columns domain and application, and optionally price and currency
     file: PathBuf,
+    #[command(flatten)]
+    encoding: EncodingArg,
     /// Only check the file, and show what would be allocated
     #[arg(long)]
     dry_run: bool,
@@ -138,9 +143,9 @@ async fn list(
 impl UploadArgs {
     async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
         const UNCHANGED: &str = "Nothing was allocated.";
-        let winners = table_file::read(&self.file, &AuctionWinner::layout(), UNCHANGED, |row| {
-            AuctionWinner::parse(row).map(Some)
-        })?;
+        let layout = AuctionWinner::layout().encoding(self.encoding.named);
+        let winners =
+            table_file::read(&self.file, &layout, UNCHANGED, |row| AuctionWinner::parse(row).map(Some))?;
         let check = CheckAuction { winners };
         check
             .ensure_within_limit()

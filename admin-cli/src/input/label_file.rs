@@ -7,13 +7,14 @@ use crate::{
     },
     output::{self, result::CliError},
 };
+use decoding::Encoding;
 use operations::{ListKind, NameList, NameListError, label_list_columns::normalize_label};
 use std::{collections::HashSet, path::Path};
 
 /// The labels in a file, each once. The node checks whether they are valid.
-pub fn read_labels(file: &Path, tld: &str) -> Result<Vec<String>, CliError> {
+pub fn read_labels(file: &Path, tld: &str, encoding: Option<Encoding>) -> Result<Vec<String>, CliError> {
     let bytes = input::read_bytes(file, input::FILE_MAX)?;
-    let list = NameList::from_file(&bytes, ListKind::Labels, None).map_err(|error| {
+    let list = NameList::from_file(&bytes, encoding, ListKind::Labels, None).map_err(|error| {
         let message = match &error {
             NameListError::Table(error) => located(file, error.line, &error.message),
             _ => located(file, None, &error),

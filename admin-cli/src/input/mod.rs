@@ -8,6 +8,8 @@ pub(crate) mod table_file;
 pub(crate) mod time_spans;
 
 use crate::output::result::CliError;
+use clap::Args;
+use decoding::{DecodeError, Encoding};
 use std::{
     fs::File,
     io::{self, BufRead, Read},
@@ -19,19 +21,24 @@ pub const FILE_MAX: u64 = 64 << 20;
 /// The maximum size of a policy file, a certificate or a secret, in bytes.
 pub const SMALL_FILE_MAX: u64 = 1 << 20;
 
+#[derive(Clone, Copy, Debug, Default, Args)]
+pub struct EncodingArg {
+    /// The encoding of a text file that states none, as windows-1250 [default: UTF-8]
+    #[arg(id = "encoding", long = "encoding", value_name = "NAME")]
+    pub named: Option<Encoding>,
+}
+
 /// Reads a file of at most `max` bytes. The path `-` means standard input.
 pub fn read_bytes(path: &Path, max: u64) -> Result<Vec<u8>, CliError> {
     read_limited(path, max).map_err(|e| invalid(path, &e))
 }
 
-/// Like [`read_bytes`], for UTF-8 text. A byte order mark is dropped.
+/// Like [`read_bytes`], for a format that has no choice of encodings, such as TOML.
 pub fn read_text(path: &Path, max: u64) -> Result<String, CliError> {
-    let mut text = String::from_utf8(read_bytes(path, max)?)
-        .map_err(|_| invalid(path, &"this is not UTF-8; save the file in that encoding"))?;
-    if text.starts_with('\u{feff}') {
-        text.remove(0);
-    }
-    Ok(text)
+    decoding::decode(&read_bytes(path, max)?, None).map_err(|error| match error {
+        DecodeError::Malformed { .. } => invalid(path, &"this is not UTF-8; save the file in that encoding"),
+        _ => invalid(path, &error),
+    })
 }
 
 /// Reads the next line of standard input, of at most [`SMALL_FILE_MAX`] bytes. `None`: the input has ended.

@@ -303,12 +303,10 @@ async fn lists_are_read_however_they_are_saved_or_the_plan_says_why_not() {
     write(&node, &policy, "opal,gold", "label,kind,note\rnic,operator\rwww,blocked\r");
     assert_contains(&run_ok(&node, PLAN).await, &["+ opal: class gold", "+ nic: reserved + www: blocked"]);
     fs::write(node.data_dir().join("gtld-reserved.csv"), b"nic;operator;f\xfcr uns").unwrap();
-    let output = run_on(&node, PLAN).await;
-    assert_contains(&output.out, &["+ nic: reserved, \"für uns\""]);
-    assert_contains(
-        &output.err,
-        &["gtld-reserved.csv:1: the file is not in UTF-8 and was read as Windows-1252"],
-    );
+    let refused = run_on(&node, PLAN).await;
+    assert_contains(&refused.err, &["gtld-reserved.csv:1: this line is not in UTF-8", "--encoding"]);
+    let plan = run_ok(&node, &[PLAN, &["--encoding", "cp1252"]].concat()).await;
+    assert_contains(&plan, &["+ nic: reserved, \"für uns\"", "--encoding windows-1252"]);
 }
 
 #[tokio::test]

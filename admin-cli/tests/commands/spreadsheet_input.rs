@@ -37,7 +37,7 @@ async fn with_account() -> Node {
 /// `AMOUNT REFERENCE` for each entry of the statement, the oldest first.
 async fn entries(node: &Node) -> Vec<String> {
     let text = run_ok(node, &["billing", "statement", "alpha", "EUR"]).await;
-    let rows = spreadsheet::CsvRecords::new(spreadsheet::TableSource::text(&text), ',')
+    let rows = spreadsheet::CsvRecords::new(spreadsheet::TableSource::text(&text), ',', None)
         .unwrap()
         .skip(1)
         .map(Result::unwrap);
@@ -84,7 +84,7 @@ async fn payments_are_posted_as_spreadsheets_save_them() {
     for (content, booked) in files {
         assert_ends(
             // Some files repeat the amount of an earlier one.
-            &with_file(&node, &[PAY, &["--force"]].concat(), content).await,
+            &with_file(&node, &[PAY, &["--force", "--encoding", "windows-1252"]].concat(), content).await,
             0,
             &[&format!("{} payments are posted", booked.len())],
         );

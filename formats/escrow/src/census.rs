@@ -1,15 +1,12 @@
 //! Counts the lines and elements of files without parsing them.
 //!
-//! The census shares no code with the readers, so it can't repeat their mistakes. It knows nothing of quotes, separators
-//! or namespaces: a row that a reader swallows is still a line here.
+//! The census shares only the decoding with the readers, so it can't repeat their mistakes. It knows nothing of quotes,
+//! separators or namespaces: a row that a reader swallows is still a line here.
 
 use crate::{error::SourceError, input_file::InputFile};
 use calamine::{DataRef, Xlsx, XlsxError};
-use std::{
-    collections::BTreeMap,
-    io::{BufRead, BufReader},
-    path::Path,
-};
+use decoding::Encoding;
+use std::{collections::BTreeMap, io::BufRead, path::Path};
 
 /// How many different element names a deposit may have.
 pub(crate) const NAMES_MAX: usize = 2000;
@@ -23,15 +20,15 @@ pub(crate) struct LineCensus {
 }
 
 impl LineCensus {
-    pub fn from_file(path: &Path) -> Result<LineCensus, SourceError> {
-        LineCensus::from_input(&InputFile::on_disk(path))
+    pub fn from_file(path: &Path, encoding: Option<Encoding>) -> Result<LineCensus, SourceError> {
+        LineCensus::from_input(&InputFile::on_disk(path), encoding)
     }
 
-    pub fn from_input(input: &InputFile) -> Result<LineCensus, SourceError> {
+    pub fn from_input(input: &InputFile, encoding: Option<Encoding>) -> Result<LineCensus, SourceError> {
         let mut lines = LineCensus::default();
         let mut line = 1;
         let mut last = 0;
-        for_each_byte(input, |byte| {
+        for_each_byte(input, encoding, |byte| {
             match byte {
                 b'\n' if last == b'\r' => {}
                 b'\n' | b'\r' => line += 1,
@@ -115,7 +112,7 @@ pub(crate) fn count_elements(input: &InputFile) -> Result<BTreeMap<String, u64>,
     let mut name = String::new();
     let mut last = [0; 3];
     let mut counts = BTreeMap::<String, u64>::new();
-    for_each_byte(input, |byte| {
+    for_each_byte(input, None, |byte| {
         last = [last[1], last[2], byte];
         match (&state, byte) {
             (State::Text, b'<') => {
@@ -156,25 +153,18 @@ pub(crate) fn count_elements(input: &InputFile) -> Result<BTreeMap<String, u64>,
     Ok(counts.into_iter().map(|(name, count)| (element_key(&name), count)).collect())
 }
 
-/// Gives `visit` the bytes of a file. Of UTF-16 it gives one for each unit, which is 0x80 or more outside ASCII.
-fn for_each_byte(file: &InputFile, mut visit: impl FnMut(u8)) -> Result<(), SourceError> {
+/// Gives `visit` the bytes of a file, in UTF-8.
+fn for_each_byte(
+    file: &InputFile,
+    encoding: Option<Encoding>,
+    mut visit: impl FnMut(u8),
+) -> Result<(), SourceError> {
     let path = &file.path;
-    let mut input = BufReader::with_capacity(1 << 16, file.open().map_err(SourceError::io(path))?);
-    let unit: Option<fn([u8; 2]) -> u16> = match input.fill_buf().map_err(SourceError::io(path))? {
-        [0xFF, 0xFE, ..] | [_, 0, ..] => Some(u16::from_le_bytes),
-        [0xFE, 0xFF, ..] | [0, _, ..] => Some(u16::from_be_bytes),
-        _ => None,
-    };
-    let mut first = None;
+    let opened = file.open().map_err(SourceError::io(path))?;
+    let mut input = decoding::reader(opened, encoding).map_err(|cause| SourceError::in_file(path, cause))?;
     loop {
         let bytes = input.fill_buf().map_err(SourceError::io(path))?;
-        for &byte in bytes {
-            match (unit, first.take()) {
-                (None, _) => visit(byte),
-                (Some(_), None) => first = Some(byte),
-                (Some(unit), Some(first)) => visit(u8::try_from(unit([first, byte])).unwrap_or(0x80)),
-            }
-        }
+        bytes.iter().copied().for_each(&mut visit);
         match bytes.len() {
             0 => return Ok(()),
             length => input.consume(length),
@@ -190,7 +180,7 @@ mod tests {
     fn counts_rows_that_no_reader_took() {
         let file = tempfile::NamedTempFile::new().unwrap();
         std::fs::write(&file, "a,\"open\r\nb,swallowed\r\n\r\n,,\rc,last").unwrap();
-        let mut lines = LineCensus::from_file(file.path()).unwrap();
+        let mut lines = LineCensus::from_file(file.path(), None).unwrap();
         assert_eq!(lines.count(), 3);
         assert_eq!((lines.take(1, 1), lines.take(1, 1), lines.take(3, 9)), (1, 0, 1));
         assert_eq!(lines.count(), 1);

@@ -43,7 +43,7 @@ impl ReadCounter {
 }
 
 /// The buffer size of readers. A token may exceed its limit by this.
-pub(crate) const BUFFER_BYTES: usize = 64 << 10;
+const BUFFER_BYTES: usize = 64 << 10;
 
 pub(crate) struct CountingReader<R> {
     inner: R,

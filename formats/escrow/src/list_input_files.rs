@@ -6,12 +6,9 @@ use crate::{
     write_any_format::LEFT_OUT_FILE,
     zone_file::is_zone_file,
 };
-use spreadsheet::FileKind;
-use std::{
-    fs::File,
-    io::Read,
-    path::{Path, PathBuf},
-};
+use decoding::Encoding;
+use spreadsheet::{FileKind, TableSource};
+use std::path::{Path, PathBuf};
 
 /// Files with these extensions may hold objects.
 const DATA_EXTENSIONS: [&str; 12] =
@@ -38,12 +35,9 @@ pub(crate) fn has_extension(path: &Path, extensions: &[&str]) -> bool {
 }
 
 /// What a file is, by its first bytes. `None` means plain text.
-pub(crate) fn kind(path: &Path) -> Result<Option<FileKind>, SourceError> {
-    let mut start = Vec::new();
-    File::open(path)
-        .and_then(|file| file.take(4096).read_to_end(&mut start))
-        .map_err(SourceError::io(path))?;
-    Ok(spreadsheet::file_kind(&start))
+pub(crate) fn kind(path: &Path, encoding: Option<Encoding>) -> Result<Option<FileKind>, SourceError> {
+    let kind = TableSource::path(path).and_then(|mut source| source.kind(encoding));
+    kind.map_err(|error| SourceError::in_file(path, error))
 }
 
 /// The error for a file that is neither a deposit nor a workbook.
@@ -55,7 +49,7 @@ pub(crate) fn unreadable(path: &Path, kind: FileKind) -> SourceError {
 /// The error for a folder without domains. An archive in it is the likely cause.
 pub(crate) fn without_domains(folder: &Path, entries: &[PathBuf]) -> SourceError {
     let packed = entries.iter().filter(|path| has_extension(path, &DATA_EXTENSIONS)).find_map(|path| {
-        let kind = kind(path).ok()?.filter(|kind| *kind != FileKind::Workbook)?;
+        let kind = kind(path, None).ok()?.filter(|kind| *kind != FileKind::Workbook)?;
         Some(unreadable(path, kind))
     });
     packed.unwrap_or_else(|| {

@@ -12,6 +12,7 @@ use crate::{
     source_report::{Diagnostics, SourceReport},
     zone_file::is_zone_file,
 };
+use decoding::Encoding;
 use ring::digest::{Context, SHA256};
 use spreadsheet::FileKind;
 use std::{
@@ -90,18 +91,23 @@ impl RecordSource {
     /// # Errors
     /// There is no such file, or it is in none of the formats.
     pub fn open(path: &Path) -> Result<RecordSource, SourceError> {
+        RecordSource::open_with_encoding(path, None)
+    }
+
+    /// As [`RecordSource::open`], with the encoding of the tables that state none. A deposit declares its own.
+    pub fn open_with_encoding(path: &Path, encoding: Option<Encoding>) -> Result<RecordSource, SourceError> {
         if !path.metadata().map_err(SourceError::io(path))?.is_dir() {
-            return Ok(RecordSource::new(open_file(path)?, Vec::new()));
+            return Ok(RecordSource::new(open_file(path, encoding)?, Vec::new()));
         }
         let entries = list_input_files::entries(path)?;
         let xml: Vec<_> =
             entries.iter().filter(|entry| list_input_files::has_extension(entry, &["xml"])).collect();
         let input = match xml[..] {
-            [] => match cocca::CoccaExport::find(&entries) {
+            [] => match cocca::CoccaExport::find(&entries, encoding) {
                 Some(export) => Input::Cocca(export),
-                None => Input::Folder(TableSet::open(path, &entries)?),
+                None => Input::Folder(TableSet::open(path, &entries, encoding)?),
             },
-            [file] => open_file(file)?,
+            [file] => open_file(file, encoding)?,
             _ => {
                 return Err(SourceError::in_file(
                     path,
@@ -362,7 +368,7 @@ impl RecordSource {
 }
 
 /// The content of a file tells what it is.
-fn open_file(path: &Path) -> Result<Input, SourceError> {
+fn open_file(path: &Path, encoding: Option<Encoding>) -> Result<Input, SourceError> {
     let metadata = path.metadata().map_err(SourceError::io(path))?;
     if !metadata.is_file() {
         return Err(SourceError::in_file(
@@ -370,7 +376,7 @@ fn open_file(path: &Path) -> Result<Input, SourceError> {
             "an import reads its files several times: name a regular file",
         ));
     }
-    match list_input_files::kind(path)? {
+    match list_input_files::kind(path, encoding)? {
         Some(FileKind::Xml | FileKind::Html) => Ok(Input::Deposit(Deposit::open(&InputFile::on_disk(path))?)),
         Some(FileKind::Workbook) => Ok(Input::Folder(TableSet::from_workbook(path)?)),
         Some(kind) => Err(list_input_files::unreadable(path, kind)),
@@ -379,6 +385,6 @@ fn open_file(path: &Path) -> Result<Input, SourceError> {
             Ok(Input::Deposit(Deposit::open(&InputFile::on_disk(path))?))
         }
         None if is_zone_file(path) => Ok(Input::ZoneFile(path.to_owned())),
-        None => Ok(Input::Folder(TableSet::from_flat_sheet(path, None)?)),
+        None => Ok(Input::Folder(TableSet::from_flat_sheet(path, None, encoding)?)),
     }
 }

@@ -1,7 +1,9 @@
 //! Recognizes files that are not CSV by their first bytes.
 
-use crate::detect_encoding;
 use std::fmt;
+
+/// How much of a file tells its kind.
+pub(crate) const START_BYTES: usize = 4096;
 
 /// What a file is, if it is not plain text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -43,7 +45,7 @@ const SIGNATURES: [(&[u8], FileKind); 13] = [
 
 /// What the file with these first bytes is. `None` means plain text. Give it a few kilobytes.
 pub fn file_kind(start: &[u8]) -> Option<FileKind> {
-    let start = &start[..start.len().min(detect_encoding::START_BYTES)];
+    let start = &start[..start.len().min(START_BYTES)];
     let has = |part: &[u8]| start.windows(part.len()).any(|window| window == part);
     let has_at = |at: usize, part: &[u8]| start.get(at..).is_some_and(|rest| rest.starts_with(part));
 
@@ -67,7 +69,7 @@ pub fn file_kind(start: &[u8]) -> Option<FileKind> {
         return Some(FileKind::Tar);
     }
 
-    let (text, _, _) = detect_encoding::from_prefix(start).unwrap_or(encoding_rs::UTF_8).decode(start);
+    let text = decoding::preview(start);
     let text = text.trim_start();
     let first_line = text.split(['\n', '\r']).next().unwrap_or_default();
     if first_line.contains(|c| matches!(c, '\0'..='\x08' | '\x0e'..='\x19')) {
@@ -102,6 +104,7 @@ impl FileKind {
             FileKind::Pgp => "decrypt it first",
             FileKind::Workbook | FileKind::OpenDocument => "save it as \"CSV UTF-8\"",
             FileKind::OldWorkbook => "save it as .xlsx without a password, or as \"CSV UTF-8\"",
+            FileKind::Binary => "export the data as CSV in UTF-8, or name its encoding if it is UTF-16",
             _ => "export the data as CSV in UTF-8",
         }
     }

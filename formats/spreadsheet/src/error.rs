@@ -1,5 +1,6 @@
 //! What the reader refuses, and what it reports. Neither names the file: the caller knows it.
 
+use decoding::DecodeError;
 use std::{fmt, io};
 
 /// Why a row or a file can't be read, and what to do about it.
@@ -10,26 +11,40 @@ pub struct Error {
     pub message: String,
     /// Nothing after this error can be read. Other errors concern one row.
     pub is_fatal: bool,
+    /// The file is not in the encoding in which it was read.
+    pub is_wrong_encoding: bool,
 }
 
 impl Error {
     pub(crate) fn in_file(message: impl Into<String>) -> Error {
-        Error { line: None, message: message.into(), is_fatal: true }
+        Error { line: None, message: message.into(), is_fatal: true, is_wrong_encoding: false }
     }
 
     pub(crate) fn fatal(line: u64, message: impl Into<String>) -> Error {
-        Error { line: Some(line), message: message.into(), is_fatal: true }
+        Error { line: Some(line), ..Error::in_file(message) }
     }
 
     /// An error in one row.
     pub fn in_row(line: u64, message: impl Into<String>) -> Error {
-        Error { line: Some(line), message: message.into(), is_fatal: false }
+        Error { is_fatal: false, ..Error::fatal(line, message) }
     }
 }
 
 impl From<io::Error> for Error {
     fn from(error: io::Error) -> Error {
         Error::in_file(error.to_string())
+    }
+}
+
+impl From<DecodeError> for Error {
+    fn from(error: DecodeError) -> Error {
+        let message = error.to_string();
+        match error {
+            DecodeError::Malformed { line, .. } => {
+                Error { is_wrong_encoding: true, ..Error::fatal(line, message) }
+            }
+            DecodeError::Unknown(_) | DecodeError::Io(_) => Error::in_file(message),
+        }
     }
 }
 

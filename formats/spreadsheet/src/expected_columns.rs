@@ -1,6 +1,7 @@
 //! What a caller expects of a table.
 
 use crate::split_csv_cells::trim;
+use decoding::Encoding;
 
 /// The column of our own exports that names the cells of its row that are to be taken literally.
 pub(crate) const ESCAPED: &str = "escaped";
@@ -41,6 +42,7 @@ pub struct TableLayout {
     pub(crate) last_takes_rest: bool,
     pub(crate) has_money: bool,
     pub(crate) sheet: Option<String>,
+    pub(crate) encoding: Option<Encoding>,
     pub(crate) workbook_bytes_max: Option<u64>,
     /// Names that no column may have, with the reason.
     pub(crate) refused: Vec<(&'static [&'static str], &'static str)>,
@@ -96,6 +98,11 @@ impl TableLayout {
     /// The sheet to read if a workbook has one of this name.
     pub fn sheet(self, name: &str) -> TableLayout {
         TableLayout { sheet: Some(name.to_owned()), ..self }
+    }
+
+    /// The encoding that the user names, for a text file that states none.
+    pub fn encoding(self, encoding: Option<Encoding>) -> TableLayout {
+        TableLayout { encoding, ..self }
     }
 
     /// A lower limit than [`WORKBOOK_BYTES_MAX`](crate::WORKBOOK_BYTES_MAX).

@@ -6,7 +6,6 @@ use crate::{
     line_reader::{Line, Lines},
     split_csv_cells::{split_line, trim},
 };
-use encoding_rs::UTF_8;
 
 /// Callers visit each column of each row, so a table with the most rows can have only this many columns.
 const COLUMNS_AT_MOST_ROWS: usize = 20;
@@ -24,7 +23,7 @@ impl Grid {
     /// # Errors
     /// Quotes don't match, a row is too long, or the table is larger than `rows_max` allows.
     pub fn read(text: &str, rows_max: usize, is_key: impl Fn(&str) -> bool) -> Result<Grid, Error> {
-        let mut lines = Lines::new(TableSource::text(text), UTF_8);
+        let mut lines = Lines::new(TableSource::text(text), None)?;
         let sample = lines.peek(SAMPLE_LINES, |line| !trim(line).is_empty())?;
         let named = sample.first().and_then(|line| Some((declared(&line.text)?, line.number)));
         let (separator, consumed) =

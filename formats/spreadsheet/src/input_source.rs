@@ -1,9 +1,10 @@
 //! Where a table comes from.
 
 use crate::{
-    Error, FileKind, TableLayout, TableNotice, detect_encoding, file_kind, line_reader::Lines, xlsx_to_csv,
+    Error, FileKind, TableLayout, TableNotice, detect_file_type::START_BYTES, file_kind, line_reader::Lines,
+    xlsx_to_csv,
 };
-use encoding_rs::{Encoding, UTF_8};
+use decoding::Encoding;
 use std::{
     fs::File,
     io::{Cursor, Read, Seek},
@@ -46,44 +47,33 @@ impl<'a> TableSource<'a> {
         TableSource::bytes(text.as_bytes())
     }
 
-    fn start(&mut self) -> Result<Vec<u8>, Error> {
+    /// What the file is. `None` means plain text.
+    pub fn kind(&mut self, encoding: Option<Encoding>) -> Result<Option<FileKind>, Error> {
         let mut start = Vec::new();
-        self.0.by_ref().take(detect_encoding::START_BYTES as u64).read_to_end(&mut start)?;
+        self.0.by_ref().take(START_BYTES as u64).read_to_end(&mut start)?;
         self.0.rewind()?;
-        Ok(start)
-    }
 
-    fn encoding(&mut self) -> Result<(&'static Encoding, Option<TableNotice>), Error> {
-        if let Some(encoding) = detect_encoding::from_prefix(&self.start()?) {
-            return Ok((encoding, None));
-        }
-        let found = detect_encoding::by_content(&mut self.0)?;
-        self.0.rewind()?;
-        Ok(found)
+        // UTF-16 without a byte order mark looks like binary data.
+        let is_utf16 = encoding.is_some_and(Encoding::is_utf16);
+        Ok(file_kind(&start).filter(|kind| !is_utf16 || *kind != FileKind::Binary))
     }
 
     /// The lines of a text file, or of the workbook's sheet that fits the layout.
     pub(crate) fn lines(mut self, layout: &TableLayout) -> Result<(Lines<'a>, Vec<TableNotice>), Error> {
-        match file_kind(&self.start()?) {
-            None => {
-                let (encoding, notice) = self.encoding()?;
-                Ok((Lines::new(self, encoding), Vec::from_iter(notice)))
-            }
+        match self.kind(layout.encoding)? {
+            None => Ok((Lines::new(self, layout.encoding)?, Vec::new())),
             Some(FileKind::Workbook | FileKind::Zip) => {
                 let (text, notices) = xlsx_to_csv::read(self, layout)?;
-                Ok((Lines::from_sheet(text), notices))
+                Ok((Lines::from_sheet(text)?, notices))
             }
             Some(kind) => Err(not_a_table(kind)),
         }
     }
 
-    /// The lines of a file in UTF-8 or UTF-16. Its first row can be data, so only archives and the like are refused.
-    pub(crate) fn unicode_lines(mut self) -> Result<Lines<'a>, Error> {
-        let start = self.start()?;
-        match file_kind(&start) {
-            None | Some(FileKind::Xml | FileKind::Html | FileKind::Json) => {
-                Ok(Lines::new(self, detect_encoding::from_prefix(&start).unwrap_or(UTF_8)))
-            }
+    /// The lines of a text file. Its first row can be data, so only archives and the like are refused.
+    pub(crate) fn text_lines(mut self, encoding: Option<Encoding>) -> Result<Lines<'a>, Error> {
+        match self.kind(encoding)? {
+            None | Some(FileKind::Xml | FileKind::Html | FileKind::Json) => Lines::new(self, encoding),
             Some(kind) => Err(not_a_table(kind)),
         }
     }
@@ -93,21 +83,10 @@ pub(crate) fn not_a_table(kind: FileKind) -> Error {
     Error::in_file(format!("this is {kind}, and CSV is needed: {}", kind.remedy()))
 }
 
-/// The content of a text file in UTF-8, UTF-16 or Windows-1252, without its byte order mark.
-pub fn decode(bytes: &[u8]) -> Result<(String, Vec<TableNotice>), Error> {
-    let (encoding, notice) = TableSource::bytes(bytes).encoding()?;
-    let (text, has_errors) = encoding.decode_with_bom_removal(bytes);
-    if has_errors {
-        // reading it line by line finds the location
-        Lines::new(TableSource::bytes(bytes), encoding).try_for_each(|line| line.map(drop))?;
-    }
-    Ok((text.into_owned(), Vec::from_iter(notice)))
-}
-
 /// A table as text, for a reader elsewhere. A workbook becomes CSV with a line for each row.
 pub fn to_text(bytes: &[u8], layout: &TableLayout) -> Result<(String, Vec<TableNotice>), Error> {
-    match file_kind(bytes) {
-        None => decode(bytes),
+    match TableSource::bytes(bytes).kind(layout.encoding)? {
+        None => Ok((decoding::decode(bytes, layout.encoding)?, Vec::new())),
         Some(FileKind::Workbook | FileKind::Zip) => xlsx_to_csv::read(TableSource::bytes(bytes), layout),
         Some(kind) => Err(not_a_table(kind)),
     }

@@ -9,7 +9,6 @@
 mod amount_parser;
 mod csv_writer;
 mod date_order;
-mod detect_encoding;
 mod detect_file_type;
 mod detect_header;
 mod error;
@@ -31,7 +30,7 @@ pub use detect_file_type::{FileKind, file_kind};
 pub use error::{Error, NoticeEffect, TableNotice};
 pub use expected_columns::{ColumnSpec, TableLayout, is_formula_error, same_word};
 pub use grid::Grid;
-pub use input_source::{TableSource, decode, to_text};
+pub use input_source::{TableSource, to_text};
 pub use parse_dates::{ParseTimeError, parse_time};
 pub use reader::{TableReader, TableRow};
 pub use split_csv_cells::{CsvRecord, CsvRecords, split_line};

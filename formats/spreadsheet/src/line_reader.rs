@@ -1,13 +1,10 @@
-//! Decodes a file piece by piece, and splits it at LF, CRLF and CR.
+//! Splits a text file at LF, CRLF and CR.
 
-use crate::{
-    Error, ROW_BYTES_MAX, TableSource,
-    detect_encoding::{CHUNK_BYTES, REMEDY},
-};
-use encoding_rs::{Decoder, DecoderResult, Encoding, UTF_8};
+use crate::{Error, ROW_BYTES_MAX, TableSource, input_source::Input};
+use decoding::{DecodeError, Encoding, TextReader};
 use std::{
     collections::VecDeque,
-    io::{Cursor, Read},
+    io::{BufRead, BufReader, Cursor},
 };
 
 pub(crate) struct Line {
@@ -16,20 +13,8 @@ pub(crate) struct Line {
     pub ending: &'static str,
 }
 
-#[derive(PartialEq)]
-enum State {
-    Open,
-    Ended,
-    Malformed,
-}
-
 pub(crate) struct Lines<'a> {
-    source: TableSource<'a>,
-    decoder: Decoder,
-    state: State,
-    /// Decoded text. What lies before `at` was returned already.
-    text: String,
-    at: usize,
+    input: BufReader<TextReader<Box<dyn Input + 'a>>>,
     count: u64,
     ahead: VecDeque<Line>,
     /// The text is a sheet of a workbook, written as CSV.
@@ -37,23 +22,13 @@ pub(crate) struct Lines<'a> {
 }
 
 impl<'a> Lines<'a> {
-    pub fn new(source: TableSource<'a>, encoding: &'static Encoding) -> Lines<'a> {
-        let decoder = encoding.new_decoder_with_bom_removal();
-        let ahead = VecDeque::new();
-        Lines {
-            source,
-            decoder,
-            state: State::Open,
-            text: String::new(),
-            at: 0,
-            count: 0,
-            ahead,
-            is_sheet: false,
-        }
+    pub fn new(source: TableSource<'a>, encoding: Option<Encoding>) -> Result<Lines<'a>, Error> {
+        let input = decoding::reader(source.0, encoding)?;
+        Ok(Lines { input, count: 0, ahead: VecDeque::new(), is_sheet: false })
     }
 
-    pub fn from_sheet(text: String) -> Lines<'a> {
-        Lines { is_sheet: true, ..Lines::new(TableSource(Box::new(Cursor::new(text))), UTF_8) }
+    pub fn from_sheet(text: String) -> Result<Lines<'a>, Error> {
+        Ok(Lines { is_sheet: true, ..Lines::new(TableSource(Box::new(Cursor::new(text))), None)? })
     }
 
     /// The first lines that `counts` accepts, without consuming them. Lines before the first of them are dropped.
@@ -77,52 +52,39 @@ impl<'a> Lines<'a> {
     }
 
     fn read(&mut self) -> Result<Option<Line>, Error> {
-        let mut searched = 0;
         let number = self.count + 1;
-        let (length, ending) = loop {
-            let rest = &self.text.as_bytes()[self.at..];
-            let found = rest[searched..].iter().position(|byte| matches!(byte, b'\n' | b'\r'));
-            searched = found.map_or(rest.len(), |found| searched + found);
-            if searched > ROW_BYTES_MAX {
+        let mut bytes = Vec::new();
+        let end = loop {
+            let chunk = self.input.fill_buf()?;
+            let length = chunk.iter().position(|byte| matches!(byte, b'\n' | b'\r')).unwrap_or(chunk.len());
+            let end = chunk.get(length).copied();
+            bytes.extend_from_slice(&chunk[..length]);
+            if bytes.len() > ROW_BYTES_MAX {
                 let limit = ROW_BYTES_MAX >> 20;
                 let message = format!("the line is longer than {limit} MiB: check that this file is a table");
                 return Err(Error::fatal(number, message));
             }
 
-            match (&rest[searched..], &self.state) {
-                ([b'\n', ..], _) => break (searched, "\n"),
-                ([b'\r', b'\n', ..], _) => break (searched, "\r\n"),
-                ([] | [b'\r'], State::Open) => self.fill()?,
-                ([_, ..], _) => break (searched, "\r"),
-                ([], State::Ended) if searched == 0 => return Ok(None),
-                ([], State::Ended) => break (searched, ""),
-                ([], State::Malformed) => {
-                    let encoding = self.decoder.encoding().name();
-                    return Err(Error::fatal(number, format!("this line is not in {encoding}: {REMEDY}")));
-                }
+            self.input.consume(length + usize::from(end.is_some()));
+            if end.is_some() || length == 0 {
+                break end;
             }
         };
+        let ending = match end {
+            None if bytes.is_empty() => return Ok(None),
+            None => "",
+            Some(b'\n') => "\n",
+            Some(_) if self.input.fill_buf()?.starts_with(b"\n") => {
+                self.input.consume(1);
+                "\r\n"
+            }
+            Some(_) => "\r",
+        };
 
-        let text = self.text[self.at..self.at + length].to_owned();
-        self.at += length + ending.len();
+        let encoding = self.input.get_ref().encoding;
+        let text = String::from_utf8(bytes).map_err(|_| DecodeError::Malformed { line: number, encoding })?;
         self.count = number;
         Ok(Some(Line { number, text, ending }))
-    }
-
-    fn fill(&mut self) -> Result<(), Error> {
-        self.text.drain(..self.at);
-        self.at = 0;
-        let mut bytes = Vec::new();
-        let is_last = self.source.0.by_ref().take(CHUNK_BYTES).read_to_end(&mut bytes)? == 0;
-        // a byte becomes at most three, and the decoder may hold a few from the last chunk
-        self.text.reserve(3 * bytes.len() + 16);
-        self.state = match self.decoder.decode_to_string_without_replacement(&bytes, &mut self.text, is_last)
-        {
-            (DecoderResult::InputEmpty, _) if is_last => State::Ended,
-            (DecoderResult::InputEmpty, _) => State::Open,
-            _ => State::Malformed,
-        };
-        Ok(())
     }
 }
 

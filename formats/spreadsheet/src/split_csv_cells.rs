@@ -6,6 +6,7 @@ use crate::{
     expected_columns::is_comment,
     line_reader::{Line, Lines},
 };
+use decoding::Encoding;
 
 const QUOTING: &str = "put quotes around the whole value, and double those inside it";
 /// A row with more cells has to grow its lists.
@@ -34,9 +35,13 @@ pub struct CsvRecords<'a> {
 }
 
 impl<'a> CsvRecords<'a> {
-    /// The file is in UTF-8 or UTF-16. An error means that it can't be read, or is an archive or the like.
-    pub fn new(source: TableSource<'a>, separator: char) -> Result<CsvRecords<'a>, Error> {
-        Ok(CsvRecords { is_lenient: false, ..CsvRecords::lenient(source.unicode_lines()?, separator) })
+    /// An error means that the file can't be read, or is an archive or the like.
+    pub fn new(
+        source: TableSource<'a>,
+        separator: char,
+        encoding: Option<Encoding>,
+    ) -> Result<CsvRecords<'a>, Error> {
+        Ok(CsvRecords { is_lenient: false, ..CsvRecords::lenient(source.text_lines(encoding)?, separator) })
     }
 
     pub(crate) fn lenient(lines: Lines<'a>, separator: char) -> CsvRecords<'a> {

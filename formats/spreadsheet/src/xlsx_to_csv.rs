@@ -179,7 +179,8 @@ fn choose(mut sheets: Vec<Sheet>, layout: &TableLayout) -> Result<(String, Vec<T
 
     let is_named = |sheet: &Sheet| layout.sheet.as_ref().is_some_and(|name| same_word(name, &sheet.name));
     let has_header = |sheet: &Sheet| {
-        let shape = detect_header::find(&mut Lines::from_sheet(sheet.text.clone()), layout, &mut Vec::new());
+        let lines = Lines::from_sheet(sheet.text.clone());
+        let shape = lines.and_then(|mut lines| detect_header::find(&mut lines, layout, &mut Vec::new()));
         sheet.is_visible && shape.is_ok_and(|shape| shape.header.is_some())
     };
     let tests: [&dyn Fn(&Sheet) -> bool; 3] = [&is_named, &has_header, &|sheet| sheet.is_visible];

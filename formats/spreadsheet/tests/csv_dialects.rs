@@ -84,23 +84,20 @@ fn stray_quotes_swallow_no_rows() {
 }
 
 #[test]
-fn encodings_are_recognized_or_refused() {
+fn an_encoding_is_stated_or_named_and_never_guessed() {
     let text = "label\tclass\r\nbücher\t金\r\n";
-    for mark in ["", "\u{feff}"] {
-        let text = format!("{mark}{text}");
-        for bytes in [utf16(&text, u16::to_le_bytes), utf16(&text, u16::to_be_bytes), text.into_bytes()] {
-            check(bytes, &strict(), &["2 bücher|金|"]);
-        }
+    let marked = format!("\u{feff}{text}");
+    for bytes in [utf16(&marked, u16::to_le_bytes), utf16(&marked, u16::to_be_bytes), marked.into_bytes()] {
+        check(bytes, &strict(), &["2 bücher|金|"]);
     }
-    let assumed = "? line 2: the file is not in UTF-8 and was read as Windows-1252, which gives \"ü\" here";
-    check(b"a,b\rb\xfccher,\x80 5", &loose(), &["1 a|b|", "2 bücher|€ 5|", assumed]);
-    // a mixture, and Windows-1251
-    for bytes in [&b"\xc3\xbc,a\n\xfc,b"[..], b"a,b\nc,\xcc\xee\xf1\xea\xe2\xe0", b"\xef\xbb\xbfa,b\n\xfc,b"]
-    {
-        check(bytes, &loose(), &["! line 2: this line is not in UTF-8"]);
-    }
-    assert_eq!(spreadsheet::decode(&utf16("\u{feff}ä", u16::to_le_bytes)).unwrap().0, "ä");
-    assert_eq!(spreadsheet::decode(b"\xef\xbb\xbfa\n\xfc").unwrap_err().line, Some(2));
+    let unmarked = utf16(text, u16::to_le_bytes);
+    check(&unmarked, &strict(), &["! this is binary data"]);
+    check(&unmarked, &strict().encoding("utf-16".parse().ok()), &["2 bücher|金|"]);
+
+    let polish = b"a,b\rc,\xa3\xf3d\x9f";
+    let refusal = "! line 2: this line is not in UTF-8: save the file as UTF-8, or name its encoding";
+    check(polish, &loose(), &[refusal]);
+    check(polish, &loose().encoding("windows-1250".parse().ok()), &["1 a|b|", "2 c|Łódź|"]);
 }
 
 #[test]
@@ -138,7 +135,7 @@ fn a_long_file_is_read_across_its_chunks_and_a_long_row_is_refused() {
 #[test]
 fn a_given_dialect_is_read_as_it_is() {
     let records =
-        |text: &str| Vec::from_iter(CsvRecords::new(TableSource::text(text), '\t').unwrap().columns(2));
+        |text: &str| Vec::from_iter(CsvRecords::new(TableSource::text(text), '\t', None).unwrap().columns(2));
     let read = records("#a \t \"b\"\n\n\"c\td\"\tNULL\n\t\n");
     let cells: Vec<_> = read.into_iter().map(Result::unwrap).map(|r| (r.line, r.cells.join("|"))).collect();
     assert_eq!(cells, [(1, "#a | \"b\"".into()), (3, "c\td|NULL".into()), (4, "|".to_owned())]);

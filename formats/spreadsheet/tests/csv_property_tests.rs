@@ -16,7 +16,7 @@ struct Dialect {
 
 fn dialects() -> impl Strategy<Value = Dialect> {
     let order = proptest::option::weighted(0.7, Just(vec![0_usize, 1, 2]).prop_shuffle());
-    (select(vec![',', ';', '\t', '|']), select(vec!["\n", "\r\n", "\r"]), 0..7_u8, order, any::<[bool; 9]>())
+    (select(vec![',', ';', '\t', '|']), select(vec!["\n", "\r\n", "\r"]), 0..5_u8, order, any::<[bool; 9]>())
         .prop_map(|(separator, ending, encoding, order, flags)| Dialect {
             separator,
             ending,
@@ -64,8 +64,6 @@ impl Dialect {
             0 => marked.into_bytes(),
             1 => utf16(&marked, u16::to_le_bytes),
             2 => utf16(&marked, u16::to_be_bytes),
-            3 => utf16(&text, u16::to_le_bytes),
-            4 => utf16(&text, u16::to_be_bytes),
             _ => text.into_bytes(),
         }
     }
@@ -78,13 +76,6 @@ fn texts() -> impl Strategy<Value = String> {
         "\u{feff}", "\0", "label", "escaped", "sep=", "a",
     ];
     prop_oneof![4 => vec(select(parts), 0..5).prop_map(|parts| parts.concat()), 1 => "(?s).{0,12}"]
-}
-
-#[test]
-fn emoji_do_not_hide_utf16_without_a_byte_order_mark() {
-    let text = "x-,a,\"😀😀\"\"\"";
-    assert_eq!(spreadsheet::decode(&utf16(text, u16::to_le_bytes)).unwrap().0, text);
-    assert_eq!(spreadsheet::decode(&utf16(text, u16::to_be_bytes)).unwrap().0, text);
 }
 
 proptest! {
@@ -115,7 +106,7 @@ proptest! {
             prop_assert_eq!(&found, &rows);
             prop_assert_eq!(reader.notices(), vec![]);
         }
-        for record in CsvRecords::new(TableSource::bytes(&bytes), ',').unwrap().map(Result::unwrap) {
+        for record in CsvRecords::new(TableSource::bytes(&bytes), ',', None).unwrap().map(Result::unwrap) {
             for text in [&record.cells[0], &record.cells[2]] {
                 prop_assert!(!text.trim_start().starts_with(['=', '+', '-', '@']), "{:?}", text);
             }

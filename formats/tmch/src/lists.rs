@@ -47,8 +47,7 @@ pub(crate) fn split<'a>(
         line: bytes[..error.valid_up_to()].split(|byte| *byte == b'\n').count(),
         expected: "text in UTF-8",
     })?;
-    let lines =
-        text.trim_start_matches('\u{feff}').lines().zip(1..).filter(|(text, _)| !text.trim().is_empty());
+    let lines = decoding::without_bom(text).lines().zip(1..).filter(|(text, _)| !text.trim().is_empty());
     let mut rows = lines.map(|(text, line)| Row {
         line,
         cells: text.splitn(CELLS_MAX, ',').map(|cell| cell.trim().trim_matches('"')).collect(),

@@ -63,10 +63,10 @@ fn read_file(path: PathBuf) -> Result<File, LoadError> {
         Ok(length) if length as u64 > FILE_BYTES_MAX => return Err(LoadError::TooLarge { path }),
         Ok(_) => {}
     }
-    let Some(text) = String::from_utf8(bytes).ok().filter(|text| !text.contains('\0')) else {
+    let Some(text) = decoding::decode(&bytes, None).ok().filter(|text| !text.contains('\0')) else {
         return Err(LoadError::Encoding { path });
     };
-    let text = text.trim_start_matches('\u{feff}').replace("\r\n", "\n").replace('\r', "\n");
+    let text = text.replace("\r\n", "\n").replace('\r', "\n");
     match mistake(&text) {
         Some((line, what)) => Err(LoadError::Syntax { path, line, what }),
         None => Ok(File { path, tag: tag.to_string(), text }),

@@ -80,7 +80,7 @@ impl FeedScanner {
     fn end_line(&mut self, db: &impl Read) -> Result<(), StorageError> {
         let bytes = std::mem::take(&mut self.line);
         let text = String::from_utf8_lossy(&bytes);
-        let mut line = text.trim_start_matches('\u{feff}').trim();
+        let mut line = decoding::without_bom(&text).trim();
         if bytes.len() == LINE_BYTES_MAX {
             // a host name that was cut may be that of another domain
             line = line.trim_end_matches(|c: char| c.is_alphanumeric() || matches!(c, '.' | '-'));

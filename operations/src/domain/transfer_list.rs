@@ -100,8 +100,7 @@ fn read_table(table: TableReader<'_>) -> Result<Vec<TransferLine>, TransferListE
 fn read_lines(text: &str, skipped: usize) -> Result<Vec<TransferLine>, TransferListError> {
     let mut all = Vec::new();
     let mut table_separator = None;
-    for (number, line) in (1..).zip(text.trim_start_matches('\u{feff}').lines().map(str::trim)).skip(skipped)
-    {
+    for (number, line) in (1..).zip(decoding::without_bom(text).lines().map(str::trim)).skip(skipped) {
         if line.chars().all(is_separator) || line.starts_with('#') {
             continue;
         }

@@ -2,6 +2,7 @@
 //! successors and name servers. So it is refused unless it is clear which names are meant, and the rest gets a notice.
 
 use crate::cases::{defang, host_of, hosts_file_names, is_comment, words_of};
+use decoding::Encoding;
 use registry::types::url::refang;
 use spreadsheet::{
     ColumnSpec, CsvRecord, Grid, NoticeEffect, TableLayout, TableNotice, UPLOADED_WORKBOOK_BYTES_MAX,
@@ -66,7 +67,7 @@ impl ListKind {
 
     /// The names of a text that is one line of several names and nothing else. Tabs are those of a table's row.
     fn enumeration(self, text: &str) -> Option<Vec<&str>> {
-        let line = text.trim_start_matches('\u{feff}').trim();
+        let line = decoding::without_bom(text).trim();
         if line.contains(['\n', '\r', '\t']) || is_comment(line) {
             return None;
         }
@@ -167,15 +168,20 @@ fn without_comments(text: &str) -> String {
 }
 
 impl NameList {
-    /// Reads a text file in any usual encoding, or a workbook.
-    pub fn from_file(bytes: &[u8], kind: ListKind, column: Option<&str>) -> Result<NameList, NameListError> {
+    /// Reads a text file or a workbook.
+    pub fn from_file(
+        bytes: &[u8],
+        encoding: Option<Encoding>,
+        kind: ListKind,
+        column: Option<&str>,
+    ) -> Result<NameList, NameListError> {
         let [titles, _] = kind.titles();
         let mut layout =
             TableLayout::new([ColumnSpec::required("domain").aliases(titles)]).ignore_unknown_columns();
         if kind != ListKind::Labels {
             layout = layout.workbook_limit(UPLOADED_WORKBOOK_BYTES_MAX);
         }
-        let (text, notices) = spreadsheet::to_text(bytes, &layout)?;
+        let (text, notices) = spreadsheet::to_text(bytes, &layout.encoding(encoding))?;
         let mut list = NameList::parse(&text, kind, column)?;
         list.notices.extend(notices);
         Ok(list)

@@ -19,6 +19,9 @@ pub fn parse(ctx: &RequestContext, text: &str, kind: ListKind) -> Result<NameLis
 
 pub fn message(ctx: &RequestContext, error: &NameListError) -> Line {
     let text = match *error {
+        NameListError::Table(spreadsheet::Error { is_wrong_encoding: true, .. }) => {
+            return field_errors::at("encoding", ctx.t("file-encoding-needed"));
+        }
         NameListError::UnclearColumn(line) => ctx.t_args("abuse-list-unclear", &[("line", line.into())]),
         NameListError::Bystander(line) => ctx.t_args("abuse-list-bystander", &[("line", line.into())]),
         NameListError::Heading(line) => ctx.t_args("abuse-list-heading", &[("line", line.into())]),

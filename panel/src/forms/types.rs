@@ -2,6 +2,7 @@
 
 use super::FieldBuilder;
 use crate::{components::FieldKind, forms::file_upload, i18n::Texts, request_context::Params};
+use decoding::Encoding;
 use registry::{
     Timestamp,
     billing::{Currency, Money},
@@ -121,6 +122,12 @@ field_types! {
     File -> Option<Vec<u8>> {
         |field| field.input("file").value(""),
         |form, name| Ok(file_upload::content(form, name)),
+    }
+
+    /// The encoding of an uploaded text file.
+    EncodingName -> Encoding {
+        |field| field,
+        |form, name| form.get(name).parse().map_err(|_| Invalid("file-encoding-unknown")),
     }
 }
 

@@ -23,7 +23,7 @@ impl IdnLabels {
         let mut is_unallocatable = false;
         let mut outer_indent = None;
 
-        for line in text.trim_start_matches('\u{FEFF}').lines() {
+        for line in text.lines() {
             let content = line.split('#').next().unwrap_or_default().trim();
             let indent = line.len() - line.trim_start().len();
             let (key, value) = content.split_once(':').unwrap_or((content, ""));

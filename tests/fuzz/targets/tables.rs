@@ -31,7 +31,7 @@ libfuzzer_sys::fuzz_target!(|input: &[u8]| {
         }
     }
     drop(spreadsheet::to_text(bytes, &strict().optional_header()));
-    if let Ok(records) = CsvRecords::new(TableSource::bytes(bytes), ',') {
+    if let Ok(records) = CsvRecords::new(TableSource::bytes(bytes), ',', None) {
         records.columns(COLUMNS.len()).for_each(drop);
     }
     if let Some(text) = str::from_utf8(input).ok().filter(|_| workbook.is_none()) {

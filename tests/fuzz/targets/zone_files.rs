@@ -19,7 +19,7 @@ libfuzzer_sys::fuzz_target!(|input: &[u8]| {
     let zone = folder.path().join("xx.zone");
     let sheet = folder.path().join("names.csv");
     let mut zones = OldZones::default();
-    let Ok(apex) = zones.add_file(&zone, Some("xx")) else { return };
+    let Ok(apex) = zones.add_file(&zone, Some("xx"), None) else { return };
 
     let Ok(mut source) = RecordSource::open(if sheet.is_file() { &sheet } else { &zone }) else { return };
     let registrar = Some("nic".to_owned());
@@ -62,7 +62,7 @@ libfuzzer_sys::fuzz_target!(|input: &[u8]| {
 fn check_delegations(source: &RecordSource, zone: &Path, apex: &str) {
     let emitted = emitted_records(source);
     let mut unmatched = emitted.clone();
-    let mut reader = ZoneReader::open(zone, Some(apex)).unwrap();
+    let mut reader = ZoneReader::open(zone, Some(apex), None).unwrap();
     while let Some(record) = reader.read().unwrap() {
         let owner = &record.owner;
         let data = record.data.join(" ");

@@ -1,7 +1,7 @@
 //! `namingo-admin billing import` and `transactions`: bank statements, and what became of their payments.
 
 use crate::{
-    input::{self, table_file::located},
+    input::{self, EncodingArg, table_file::located},
     output::{
         self,
         columns::{columns, or_dash},
@@ -20,9 +20,8 @@ pub struct ImportStatementArgs {
     /// The currency of a table that names none [default: that of all accounts, if there is only one]
     #[arg(long)]
     currency: Option<String>,
-    /// The encoding of a file that names none, as windows-1251 [default: UTF-8, UTF-16 or Windows-1252]
-    #[arg(long, value_name = "NAME")]
-    encoding: Option<String>,
+    #[command(flatten)]
+    encoding: EncodingArg,
     #[command(flatten)]
     csv: CsvChoices,
     /// Only show what would be imported
@@ -37,8 +36,8 @@ impl ImportStatementArgs {
         };
 
         let bytes = input::read_bytes(&self.file, finance::STATEMENT_BYTES_MAX as u64)?;
-        let read = finance::StatementFiles::read(&bytes, self.encoding.as_deref())
-            .map_err(|error| invalid(&error))?;
+        let read =
+            finance::StatementFiles::read(&bytes, self.encoding.named).map_err(|error| invalid(&error))?;
 
         let request = ImportStatement {
             currency: self.currency.clone(),

@@ -10,6 +10,7 @@ pub(crate) mod promotion;
 pub(crate) mod seller_details;
 
 use crate::{
+    input::EncodingArg,
     output::{
         columns::columns,
         list::ListArgs,
@@ -210,6 +211,8 @@ pub struct PayArgs {
     /// Payments as lines of a file, "-" for standard input
     #[arg(long, value_name = "FILE", conflicts_with = "registrar")]
     file: Option<PathBuf>,
+    #[command(flatten)]
+    encoding: EncodingArg,
     /// Post it even if it looks like a duplicate
     #[arg(long)]
     force: bool,
@@ -234,6 +237,8 @@ pub struct AdjustArgs {
     /// all are posted, or none
     #[arg(long, value_name = "FILE", conflicts_with_all = ["registrar", "of"])]
     file: Option<PathBuf>,
+    #[command(flatten)]
+    encoding: EncodingArg,
     /// The reason, kept in the journal and shown in the statement
     #[arg(long, value_name = "TEXT")]
     reason: String,
@@ -326,14 +331,14 @@ impl InvoiceArgs {
 
 impl AdjustArgs {
     async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
-        let AdjustArgs { registrar, amount, of, invoice, file, reason, force } = self;
+        let AdjustArgs { registrar, amount, of, invoice, file, encoding, reason, force } = self;
         let posted = match (registrar, amount) {
             (Some(registrar), Some(amount)) => {
                 client.call(&PostEntry { registrar, amount, of, invoice, reason, force }).await?
             }
             _ => {
-                posting_files::post_manual_entries(client, &file.unwrap_or_else(|| "-".into()), reason, force)
-                    .await?
+                let file = file.unwrap_or_else(|| "-".into());
+                posting_files::post_manual_entries(client, &file, encoding.named, reason, force).await?
             }
         };
         match posted.waits {
@@ -355,7 +360,8 @@ impl PayArgs {
             let receipt = client.call(&payment).await?;
             return CommandOutput::receipt(&receipt, "posted");
         }
-        posting_files::post_payments(client, &self.file.unwrap_or_else(|| "-".into()), self.force).await
+        let file = self.file.unwrap_or_else(|| "-".into());
+        posting_files::post_payments(client, &file, self.encoding.named, self.force).await
     }
 }
 

@@ -8,6 +8,7 @@ use crate::{
     },
 };
 use admin::{CallError, Client};
+use decoding::Encoding;
 use operations::{
     ApiErrorKind, CheckPayments, DryRunReport, EntryPosted, NewEntry, PostEntries, PostPayment,
     label_list_columns,
@@ -92,9 +93,13 @@ fn has_lost_digits(reference: &str) -> bool {
     reference.split_once("E+").is_some_and(|(digits, exponent)| is_number(digits) && is_number(exponent))
 }
 
-fn read_payments(file: &Path, force: bool) -> Result<Vec<(u64, PostPayment)>, CliError> {
+fn read_payments(
+    file: &Path,
+    encoding: Option<Encoding>,
+    force: bool,
+) -> Result<Vec<(u64, PostPayment)>, CliError> {
     let mut seen = BTreeMap::new();
-    let layout = layout(&[REFERENCE, DAY]);
+    let layout = layout(&[REFERENCE, DAY]).encoding(encoding);
     table_file::read_with_dates(file, &layout, Some("day"), NOTHING_POSTED, |row, date_order| {
         let Some((registrar, money)) = parse_row(file, row)? else { return Ok(None) };
         let reference = row.get("reference").to_owned();
@@ -147,8 +152,13 @@ async fn validate_payments(
 }
 
 /// Posts the payments of a file. Those that are posted already are skipped, so it can be repeated.
-pub async fn post_payments(client: &Client, file: &Path, force: bool) -> Result<CommandOutput, CliError> {
-    let payments = read_payments(file, force)?;
+pub async fn post_payments(
+    client: &Client,
+    file: &Path,
+    encoding: Option<Encoding>,
+    force: bool,
+) -> Result<CommandOutput, CliError> {
+    let payments = read_payments(file, encoding, force)?;
     validate_payments(client, file, &payments).await?;
     let mut posted = 0;
     let mut known = 0;
@@ -199,11 +209,12 @@ pub async fn post_payments(client: &Client, file: &Path, force: bool) -> Result<
 pub async fn post_manual_entries(
     client: &Client,
     file: &Path,
+    encoding: Option<Encoding>,
     reason: String,
     force: bool,
 ) -> Result<EntryPosted, CliError> {
     let problem = "belongs to payments: post those with `billing pay --file`, or remove the column";
-    let layout = layout(&[ENTRY]).refuse_columns(&["reference"], problem);
+    let layout = layout(&[ENTRY]).refuse_columns(&["reference"], problem).encoding(encoding);
 
     let rows = table_file::read(file, &layout, NOTHING_POSTED, |row| {
         let of = row.value("entry").map(str::to_owned);

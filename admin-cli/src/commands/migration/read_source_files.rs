@@ -196,7 +196,7 @@ fn complete(source: &mut RecordSource, files: &SourceArgs, tlds: &[ImportTld]) -
     if source.format() == DataFormat::ZoneFile {
         // If the file doesn't name its zone, that is the outermost TLD of `--tld`.
         let origin = tlds.selected.iter().min_by_key(|tld| tld.len());
-        read_zone(&mut zones, &files.path, origin.map(String::as_str))?;
+        read_zone(&mut zones, &files.path, origin.map(String::as_str), files.supplements.encoding)?;
     }
     files.supplements.read_zones(&mut zones)?;
     Ok(source.complete(zones, tlds)?)
@@ -210,7 +210,7 @@ fn own_records(tld: &ImportTld) -> Vec<OwnRecord> {
 /// A `.ryde` file is decrypted in memory, again for each pass.
 fn open_path(files: &SourceArgs) -> Result<RecordSource, CliError> {
     if !ryde::is_ryde(&files.path) && files.keys.decryption_key.is_none() {
-        return Ok(RecordSource::open(&files.path)?);
+        return Ok(RecordSource::open_with_encoding(&files.path, files.supplements.encoding)?);
     }
     let failed = |error: ryde::RydeError| CliError::Failed(error.to_string());
     if ryde::name_of(&files.path).is_some_and(|name| name.kind == "thin") {

@@ -1,8 +1,9 @@
-//! The options that supply what the files lack: zone files, and default values.
+//! The options that supply what the files lack: zone files, their encoding, and default values.
 
 use crate::{input::argument_parsers, output::result::CliError};
 use clap::Args;
 use config::command_hint::quote;
+use decoding::Encoding;
 use escrow::{OldZones, RecordTime, SourceDefaults, SourceError};
 use serde::{Deserialize, Serialize};
 use std::path::{Path, PathBuf};
@@ -12,6 +13,9 @@ pub struct Supplements {
     /// Take the name servers, glue and DS records that the files lack from this zone file
     #[arg(long, value_name = "[ZONE=]FILE", value_parser = zone_file)]
     pub delegations: Vec<ZoneFileArg>,
+    /// The encoding of the tables and zone files that state none, as windows-1250 [default: UTF-8]
+    #[arg(long, value_name = "NAME")]
+    pub encoding: Option<Encoding>,
     /// The registrar of each object that has none in the files
     #[arg(long, value_name = "CLID")]
     default_registrar: Option<String>,
@@ -75,9 +79,10 @@ impl Supplements {
         self.delegations.iter().map(zone_file).chain(self.default_options()).collect()
     }
 
-    /// The options `--default-…` that are set, with their values.
+    /// The options that are set and change what the files say, with their values.
     pub fn default_options(&self) -> Vec<(&'static str, String)> {
         let all = [
+            ("--encoding", self.encoding.map(String::from)),
             ("--default-registrar", self.default_registrar.clone()),
             ("--default-expiry", self.default_expiry.map(|time| time.to_string())),
             ("--default-created", self.default_created.map(|time| time.to_string())),
@@ -90,7 +95,7 @@ impl Supplements {
     /// Adds the files of `--delegations`.
     pub fn read_zones(&self, zones: &mut OldZones) -> Result<(), CliError> {
         for ZoneFileArg { zone, path } in &self.delegations {
-            let found = read_zone(zones, path, zone.as_deref())?;
+            let found = read_zone(zones, path, zone.as_deref(), self.encoding)?;
             if let Some(zone) = zone.as_ref().filter(|zone| **zone != found) {
                 return Err(CliError::Usage(format!("{} has the zone {found}, not {zone}", quote(path))));
             }
@@ -100,11 +105,16 @@ impl Supplements {
 }
 
 /// Returns the name of the zone.
-pub fn read_zone(zones: &mut OldZones, path: &Path, origin: Option<&str>) -> Result<String, CliError> {
+pub fn read_zone(
+    zones: &mut OldZones,
+    path: &Path,
+    origin: Option<&str>,
+    encoding: Option<Encoding>,
+) -> Result<String, CliError> {
     if !path.is_file() {
         return Err(CliError::Usage(format!("{}: there is no such regular file", quote(path))));
     }
-    let added = zones.add_file(path, origin);
+    let added = zones.add_file(path, origin, encoding);
     added.map_err(|error| unreadable_zone(&error, path, zones.zone_of(path).or(origin).unwrap_or("ZONE")))
 }
 

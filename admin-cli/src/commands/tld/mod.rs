@@ -5,7 +5,7 @@ pub(crate) mod label_list_progress;
 pub(crate) mod policy;
 
 use crate::{
-    input::label_file,
+    input::{EncodingArg, label_file},
     output::{
         Progress,
         columns::KeyValues,
@@ -179,6 +179,8 @@ pub struct LabelArgs {
     /// skipped
     #[arg(long, value_name = "FILE")]
     file: Option<PathBuf>,
+    #[command(flatten)]
+    encoding: EncodingArg,
 }
 
 #[derive(Debug, Args)]
@@ -393,7 +395,7 @@ impl LabelArgs {
     fn labels(&self) -> Result<Vec<String>, CliError> {
         let mut labels = self.labels.clone();
         if let Some(file) = &self.file {
-            labels.extend(label_file::read_labels(file, &self.tld)?);
+            labels.extend(label_file::read_labels(file, &self.tld, self.encoding.named)?);
         }
         Ok(labels)
     }

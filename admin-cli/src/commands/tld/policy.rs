@@ -2,7 +2,7 @@
 
 use crate::{
     commands::tld::label_list_progress::ListProgressWatcher,
-    input::{self, table_file},
+    input::{self, EncodingArg, table_file},
     output::{
         columns::{KeyValues, columns},
         list::ListArgs,
@@ -12,6 +12,7 @@ use crate::{
 use admin::{CallError, Client};
 use clap::Args;
 use config::command_hint;
+use decoding::Encoding;
 use operations::{
     ApplyPolicy, DiffPolicy, ExportPolicy, FileDiagnostic, ListPolicyVersions, POLICY_VERSIONS_MAX,
     PlanPolicy, PolicyApplied, PolicyChange, PolicyPlan, PolicyPlanned, PolicyVersion, read_policy,
@@ -44,6 +45,8 @@ pub struct PlanArgs {
     /// The policy file, "-" for standard input
     #[arg(value_name = "FILE")]
     file: PathBuf,
+    #[command(flatten)]
+    encoding: EncodingArg,
 }
 
 #[derive(Debug, Args)]
@@ -51,6 +54,8 @@ pub struct ApplyArgs {
     /// The policy file, "-" for standard input
     #[arg(value_name = "FILE")]
     file: PathBuf,
+    #[command(flatten)]
+    encoding: EncodingArg,
     /// The number that `tld plan` showed
     #[arg(long, value_name = "NUMBER", required_unless_present = "new")]
     plan: Option<String>,
@@ -112,7 +117,11 @@ impl ExportPolicyArgs {
 }
 
 /// The lists and IDN tables that a policy file refers to, from the file's directory. The node reports missing ones.
-fn read_lists(file: &Path, policy: &str) -> Result<BTreeMap<String, String>, CliError> {
+fn read_lists(
+    file: &Path,
+    policy: &str,
+    encoding: Option<Encoding>,
+) -> Result<BTreeMap<String, String>, CliError> {
     let policy = read_policy(policy);
     let mut texts = BTreeMap::new();
 
@@ -123,7 +132,7 @@ fn read_lists(file: &Path, policy: &str) -> Result<BTreeMap<String, String>, Cli
         let Some(name) = name.filter(|name| file.with_file_name(name).exists()) else { continue };
         let path = file.with_file_name(&name);
         let bytes = input::read_bytes(&path, operations::LIST_BYTES_MAX as u64)?;
-        let (text, notices) = spreadsheet::to_text(&bytes, &layout)
+        let (text, notices) = spreadsheet::to_text(&bytes, &layout.encoding(encoding))
             .map_err(|error| CliError::Usage(table_file::located(&path, error.line, &error.message)))?;
         table_file::print_notices(&path, &notices);
 
@@ -162,12 +171,12 @@ fn read_idn_table(path: &Path) -> Result<String, CliError> {
 impl PlanArgs {
     pub async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
         let file = read_policy_file(&self.file)?;
-        let plan = PlanPolicy { lists: read_lists(&self.file, &file)?, file };
+        let plan = PlanPolicy { lists: read_lists(&self.file, &file, self.encoding.named)?, file };
         let planned = ListProgressWatcher::new(client, &plan.file).during(client.call(&plan)).await?;
         match &planned {
             PolicyPlanned::Mistakes(errors) => render_errors(&planned, &self.file, errors),
             PolicyPlanned::Plan(plan) => {
-                let next = render_next_step(plan, &self.file);
+                let next = render_next_step(plan, &self.file, self.encoding.named);
                 CommandOutput::new(&planned, format!("{} Nothing is changed yet.\n{next}", title(plan)))
             }
         }
@@ -177,7 +186,7 @@ impl PlanArgs {
 impl ApplyArgs {
     pub async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
         let file = read_policy_file(&self.file)?;
-        let request = PlanPolicy { lists: read_lists(&self.file, &file)?, file };
+        let request = PlanPolicy { lists: read_lists(&self.file, &file, self.encoding.named)?, file };
         let number = match self.plan {
             Some(number) => number,
             None => {
@@ -211,7 +220,7 @@ impl ApplyArgs {
                 let text = format!(
                     "Nothing was changed: {reason}:\n\n{}\n{}",
                     title(plan),
-                    render_next_step(plan, &self.file)
+                    render_next_step(plan, &self.file, self.encoding.named)
                 );
                 Ok(CommandOutput::new(&applied, text)?.with_success(false))
             }
@@ -233,14 +242,20 @@ impl ApplyArgs {
 }
 
 /// Plans a file and applies that plan, for a TLD that is closed.
-pub async fn plan_and_apply(client: &Client, path: &Path, reason: &str) -> Result<CommandOutput, CliError> {
+pub async fn plan_and_apply(
+    client: &Client,
+    path: &Path,
+    encoding: Option<Encoding>,
+    reason: &str,
+) -> Result<CommandOutput, CliError> {
     let file = read_policy_file(path)?;
-    let planned = client.call(&PlanPolicy { lists: read_lists(path, &file)?, file }).await?;
+    let planned = client.call(&PlanPolicy { lists: read_lists(path, &file, encoding)?, file }).await?;
     match &planned {
         PolicyPlanned::Mistakes(errors) => render_errors(&planned, path, errors),
         PolicyPlanned::Plan(plan) if plan.changes.is_empty() => Ok(CommandOutput::empty()),
         PolicyPlanned::Plan(plan) => {
             let apply = ApplyArgs {
+                encoding: EncodingArg { named: encoding },
                 file: path.to_owned(),
                 plan: Some(plan.number.clone()),
                 new: false,
@@ -295,7 +310,7 @@ fn title(plan: &PolicyPlan) -> String {
 }
 
 /// The changes, and the command that applies them.
-fn render_next_step(plan: &PolicyPlan, file: &Path) -> String {
+fn render_next_step(plan: &PolicyPlan, file: &Path, encoding: Option<Encoding>) -> String {
     if plan.changes.is_empty() && !plan.is_new {
         let about = render_launch(plan) + &render_warnings(&plan.thoughts);
         return format!("\n{about}The file matches the current policy: there is nothing to apply.\n");
@@ -310,8 +325,12 @@ fn render_next_step(plan: &PolicyPlan, file: &Path) -> String {
     }
     let needs_reason = plan.needs.iter().any(|need| need.starts_with("--reason"));
     let reason = if needs_reason { " --reason TEXT" } else { "" };
-    let apply =
-        format!("namingo-admin tld apply {}{reason} --plan {}", command_hint::quote(file), plan.number);
+    let encoding = encoding.map(|name| format!(" --encoding {name}")).unwrap_or_default();
+    let apply = format!(
+        "namingo-admin tld apply {}{encoding}{reason} --plan {}",
+        command_hint::quote(file),
+        plan.number
+    );
     format!(
         "\n{}{about}\nTo do exactly this: {}\n",
         render_changes(plan),

@@ -17,6 +17,7 @@ use crate::{
     source_report::{Diagnostics, sanitize},
 };
 use column_names::CoccaTable;
+use decoding::Encoding;
 use spreadsheet::{ColumnSpec, TableLayout, TableReader, TableRow};
 use std::{
     cell::LazyCell,
@@ -27,6 +28,7 @@ use std::{
 #[derive(Debug)]
 pub(crate) struct CoccaExport {
     files: Vec<(CoccaTable, PathBuf)>,
+    encoding: Option<Encoding>,
     pub defaults: SourceDefaults,
     /// Whether a zone file supplies the glue and the DS records, which CoCCA doesn't export.
     pub has_zone: bool,
@@ -36,18 +38,20 @@ type Visitor<'e, E> = &'e mut dyn FnMut(ParsedRecord) -> Result<(), E>;
 
 impl CoccaExport {
     /// `None` if these files of a folder are no export of CoCCA. The header of `Domains.csv` tells.
-    pub fn find(entries: &[PathBuf]) -> Option<CoccaExport> {
+    pub fn find(entries: &[PathBuf], encoding: Option<Encoding>) -> Option<CoccaExport> {
         let file = |table: CoccaTable| {
             let has_table_name =
                 |path: &&PathBuf| list_input_files::file_name(path).eq_ignore_ascii_case(table.as_str());
             Some((table, entries.iter().filter(|path| path.is_file()).find(has_table_name)?.clone()))
         };
         let files = CoccaTable::ALL.into_iter().filter_map(file).collect();
-        let export = CoccaExport { files, defaults: SourceDefaults::default(), has_zone: false };
+        let export = CoccaExport { files, encoding, defaults: SourceDefaults::default(), has_zone: false };
         let markers = ["registrar_id", "registrant_contact_id", "NameServer_1"].map(ColumnSpec::optional);
-        let reader =
-            open(export.path(CoccaTable::Domains)?, &TableLayout::new(markers).ignore_unknown_columns())
-                .ok()?;
+        let reader = open(
+            export.path(CoccaTable::Domains)?,
+            &TableLayout::new(markers).ignore_unknown_columns().encoding(encoding),
+        )
+        .ok()?;
         let has_more = reader.columns().len() > 1 || export.path(CoccaTable::Clients).is_some();
         // an empty file has no header, and counts as having every column
         (!reader.header().is_empty() && reader.has("registrar_id") && has_more).then_some(export)
@@ -139,9 +143,13 @@ impl CoccaExport {
         let Some(path) = self.path(table) else { return Ok(()) };
         let file = display_name(path);
         let part = list_input_files::file_name(path);
-        let mut reader = open(path, &table.layout())?;
+        let mut reader = open(path, &table.layout().encoding(self.encoding))?;
 
-        let mut lines = if log.is_enabled() { LineCensus::from_file(path)? } else { LineCensus::default() };
+        let mut lines = if log.is_enabled() {
+            LineCensus::from_file(path, self.encoding)?
+        } else {
+            LineCensus::default()
+        };
 
         // The header is taken out before counting, because it is not a data line.
         lines.take(reader.header_line(), 1);

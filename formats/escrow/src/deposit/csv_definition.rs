@@ -8,6 +8,7 @@ use crate::{
     source_report::sanitize,
 };
 use data_encoding::HEXUPPER;
+use decoding::{DecodeError, Encoding};
 use ring::digest::{Context, SHA256};
 use std::{fmt::Write, io::Read, sync::Arc};
 
@@ -32,6 +33,7 @@ pub(super) struct CsvFile {
     pub input: InputFile,
     /// What messages call it.
     pub name: Arc<str>,
+    pub encoding: Option<Encoding>,
     /// The algorithm and the value.
     checksum: Option<(String, String)>,
 }
@@ -49,8 +51,8 @@ enum DefinitionError {
     OutsideFolder(String),
     #[error("{name:?} is compressed ({how:?}): unpack it, and remove this attribute")]
     Compressed { name: String, how: String },
-    #[error("{0:?} must be in UTF-8 or UTF-16: convert it with iconv")]
-    Encoding(String),
+    #[error(transparent)]
+    Encoding(#[from] DecodeError),
     #[error("the file {0} is missing: put it beside the XML file")]
     MissingFile(String),
     #[error("{name}: the checksum {algorithm:?} is unknown; use CRC32 or SHA256")]
@@ -165,16 +167,11 @@ fn file(element: &Element, xml: &InputFile) -> Result<CsvFile, DefinitionError> 
     if let Some(how) = element.attribute("compression").filter(|how| !how.is_empty()) {
         return Err(DefinitionError::Compressed { name, how: how.into() });
     }
-    let is_unicode = |label: &str| {
-        ["UTF-8", "UTF-16", "US-ASCII"].iter().any(|known| spreadsheet::same_word(known, label))
-    };
-    if element.attribute("encoding").is_some_and(|label| !is_unicode(label)) {
-        return Err(DefinitionError::Encoding(name));
-    }
+    let encoding = element.attribute("encoding").map(str::parse::<Encoding>).transpose()?;
     let algorithm = element.attribute("cksumAlg").unwrap_or("CRC32").to_owned();
     let checksum = element.attribute("cksum").map(|sum| (algorithm, sum.to_owned()));
     let input = xml.sibling(&name);
-    Ok(CsvFile { name: error::display_name(&input.path), input, checksum })
+    Ok(CsvFile { name: error::display_name(&input.path), input, encoding, checksum })
 }
 
 fn for_each_chunk(input: &InputFile, mut visit: impl FnMut(&[u8])) -> std::io::Result<()> {

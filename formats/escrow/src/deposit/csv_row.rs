@@ -46,13 +46,20 @@ pub(super) fn rows<'t, E: From<SourceError>>(
     mut visit: impl FnMut(Row<'t>) -> Result<(), E>,
 ) -> Result<(), E> {
     for file in &table.files {
-        let mut lines =
-            if log.is_enabled() { LineCensus::from_input(&file.input)? } else { LineCensus::default() };
+        let mut lines = if log.is_enabled() {
+            LineCensus::from_input(&file.input, file.encoding)?
+        } else {
+            LineCensus::default()
+        };
         log.found(&file_name(&file.input.path), lines.count());
 
         let to_error = |error| SourceError::from_table(&file.name, error);
         let opened = file.input.open().map_err(SourceError::io(&file.input.path))?;
-        let records = spreadsheet::CsvRecords::new(spreadsheet::TableSource::reader(opened), table.separator);
+        let records = spreadsheet::CsvRecords::new(
+            spreadsheet::TableSource::reader(opened),
+            table.separator,
+            file.encoding,
+        );
         for record in records.map_err(to_error)?.columns(table.fields.len()) {
             let spreadsheet::CsvRecord { line, cells, .. } = record.map_err(to_error)?;
             if cells.iter().all(|cell| cell.trim().is_empty()) {

@@ -10,7 +10,6 @@ mod parse_csv_objects;
 mod parse_xml_objects;
 mod read;
 mod verify;
-mod xml_charset_decoding;
 mod xml_element;
 mod xml_reader;
 mod xml_writer;

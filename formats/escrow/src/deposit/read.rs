@@ -13,7 +13,7 @@ use crate::{
     error::{FileLocation, SourceError},
     input_file::InputFile,
     read_any_format::{ParsedRecord, SourceSummary},
-    source_report::{Diagnostics, ObjectDiagnostics, sanitize},
+    source_report::{Diagnostics, ObjectDiagnostics},
 };
 use std::{collections::BTreeMap, path::Path};
 
@@ -151,12 +151,6 @@ fn read_prologue(
         ));
     }
 
-    if let Some(label) = &elements.wrong_encoding {
-        log.assumed(
-            &location,
-            format!("the encoding that the file's bytes show, not the declared {}", sanitize(label)),
-        );
-    }
     // these only tell the deposit from others
     for name in ["id", "prevId", "resend"] {
         root.attribute(name);

@@ -1,13 +1,14 @@
 //! Elements of an XML file, one object at a time.
 
-use super::{URN, xml_charset_decoding, xml_element::Element};
+use super::{URN, xml_element::Element};
 use crate::{
     census::element_key,
-    counting_reader::{BUFFER_BYTES, CountingReader, ReadCounter},
+    counting_reader::{CountingReader, ReadCounter},
     error::{FileLocation, SourceError, display_name},
     input_file::InputFile,
     source_report::Diagnostics,
 };
+use decoding::TextReader;
 use quick_xml::{
     NsReader, XmlVersion,
     events::{BytesStart, Event},
@@ -33,12 +34,10 @@ const BORROWED: [&str; 6] = ["domain", "host", "contact", "secDNS", "rgp", "epp"
 
 /// Reads an XML file from one element to the next.
 pub(super) struct XmlReader {
-    reader: NsReader<CountingReader<BufReader<Box<dyn Read>>>>,
+    reader: NsReader<CountingReader<BufReader<TextReader<Box<dyn Read>>>>>,
     buffer: Vec<u8>,
     count: ReadCounter,
     file: Arc<str>,
-    /// The encoding that the file declares, if its bytes are in another.
-    pub wrong_encoding: Option<String>,
 }
 
 /// What comes next in the file.
@@ -57,13 +56,13 @@ impl XmlReader {
 
     /// `path` is what messages call the bytes.
     pub fn new(bytes: Box<dyn Read>, path: &Path) -> Result<XmlReader, SourceError> {
-        let (file, wrong_encoding) = xml_charset_decoding::utf8(bytes).map_err(SourceError::io(path))?;
+        let text = decoding::reader(bytes, None).map_err(|cause| SourceError::in_file(path, cause))?;
         let count = ReadCounter::default();
-        let counted = CountingReader::new(BufReader::with_capacity(BUFFER_BYTES, file), count.clone());
+        let counted = CountingReader::new(text, count.clone());
         let mut reader = NsReader::from_reader(counted);
         // then every element has an end
         reader.config_mut().expand_empty_elements = true;
-        Ok(XmlReader { reader, buffer: Vec::new(), count, file: display_name(path), wrong_encoding })
+        Ok(XmlReader { reader, buffer: Vec::new(), count, file: display_name(path) })
     }
 
     pub fn location(&self) -> FileLocation {
@@ -192,7 +191,8 @@ impl XmlReader {
 fn malformed(cause: &quick_xml::Error) -> String {
     match cause {
         quick_xml::Error::Encoding(_) => {
-            "this line is not in UTF-8: convert the file, or declare its encoding".into()
+            "this line is not in UTF-8 or the declared encoding: convert the file, or declare its encoding"
+                .into()
         }
         _ => format!("not well-formed: {cause}"),
     }

@@ -14,6 +14,7 @@ use crate::{
     read_any_format::ParsedRecord,
     source_report::{Diagnostics, sanitize},
 };
+use decoding::Encoding;
 use spreadsheet::{FileKind, SheetSummary, same_word};
 use std::{
     collections::HashMap,
@@ -31,6 +32,7 @@ pub(super) struct TableFile {
     pub kind: RecordKind,
     pub path: PathBuf,
     pub sheet: Option<String>,
+    pub encoding: Option<Encoding>,
 }
 
 impl TableFile {
@@ -73,13 +75,17 @@ pub(crate) struct TableSet {
 }
 
 impl TableSet {
-    pub fn open(path: &Path, entries: &[PathBuf]) -> Result<TableSet, SourceError> {
+    pub fn open(
+        path: &Path,
+        entries: &[PathBuf],
+        encoding: Option<Encoding>,
+    ) -> Result<TableSet, SourceError> {
         let mut found = TableSet::default();
         for entry in entries.iter().filter(|entry| list_input_files::has_extension(entry, &EXTENSIONS)) {
-            if list_input_files::kind(entry)? == Some(FileKind::Workbook) {
+            if list_input_files::kind(entry, encoding)? == Some(FileKind::Workbook) {
                 found.add_workbook(entry)?;
             } else if let Some(kind) = kind_of_file(entry) {
-                found.add(TableFile { kind, path: entry.clone(), sheet: None })?;
+                found.add(TableFile { kind, path: entry.clone(), sheet: None, encoding })?;
             }
         }
         found.with_domains().ok_or_else(|| list_input_files::without_domains(path, entries))
@@ -93,7 +99,7 @@ impl TableSet {
             let mut sheets = list_sheets(path)?;
             if let Some(name) = only_flat_sheet(path, &sheets) {
                 sheets.retain(|sheet| sheet.name != name);
-                let mut flat = TableSet::from_flat_sheet(path, Some(name))?;
+                let mut flat = TableSet::from_flat_sheet(path, Some(name), None)?;
                 flat.unread.extend(sheets.into_iter().map(|sheet| (path.to_owned(), sheet)));
                 return Ok(flat);
             }
@@ -104,7 +110,11 @@ impl TableSet {
     }
 
     /// One table with any name, unless that name shows that it is part of a folder of tables.
-    pub fn from_flat_sheet(path: &Path, sheet: Option<String>) -> Result<TableSet, SourceError> {
+    pub fn from_flat_sheet(
+        path: &Path,
+        sheet: Option<String>,
+        encoding: Option<Encoding>,
+    ) -> Result<TableSet, SourceError> {
         let is_part = match kind_of_file(path) {
             None => false,
             Some(RecordKind::Domain) => has_other_tables_beside(path),
@@ -117,7 +127,7 @@ impl TableSet {
             ));
         }
 
-        let table = TableFile { kind: RecordKind::Domain, path: path.to_owned(), sheet };
+        let table = TableFile { kind: RecordKind::Domain, path: path.to_owned(), sheet, encoding };
         let mut found = TableSet { tables: vec![table], ..TableSet::default() };
         found.detect_flat_sheet(true);
         Ok(found)
@@ -178,6 +188,7 @@ impl TableSet {
             kind,
             path: path.to_owned(),
             sheet: Some(sheet.name.clone()),
+            encoding: None,
         };
         let mut tables: Vec<_> =
             sheets.iter().filter_map(|sheet| Some(table(kind_of(&sheet.name)?, sheet))).collect();
@@ -254,8 +265,12 @@ fn list_sheets(path: &Path) -> Result<Vec<SheetSummary>, SourceError> {
 /// The name of the only sheet, or of the only one besides notes, or of the only one with a column for domains.
 fn only_flat_sheet(path: &Path, sheets: &[SheetSummary]) -> Option<String> {
     let has_header = |sheet: &&SheetSummary| {
-        let table =
-            TableFile { kind: RecordKind::Domain, path: path.to_owned(), sheet: Some(sheet.name.clone()) };
+        let table = TableFile {
+            kind: RecordKind::Domain,
+            path: path.to_owned(),
+            sheet: Some(sheet.name.clone()),
+            encoding: None,
+        };
         read::open(&table, FlatSheet::all_columns(), true)
             .is_ok_and(|reader| reader.has("domain") || reader.has("name"))
     };

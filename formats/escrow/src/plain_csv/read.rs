@@ -49,7 +49,7 @@ pub(super) fn open(
     columns: Vec<ColumnSpec>,
     has_nulls: bool,
 ) -> Result<TableReader<'static>, SourceError> {
-    let mut layout = TableLayout::new(columns).ignore_unknown_columns();
+    let mut layout = TableLayout::new(columns).ignore_unknown_columns().encoding(table.encoding);
     if has_nulls {
         layout = layout.nulls();
     }
@@ -181,7 +181,7 @@ impl Table<'_> {
         let mut lines = match &table.sheet {
             _ if !log.is_enabled() => LineCensus::default(),
             Some(sheet) => LineCensus::from_sheet(&table.path, sheet)?,
-            None => LineCensus::from_file(&table.path)?,
+            None => LineCensus::from_file(&table.path, table.encoding)?,
         };
 
         // The header is taken out before counting, because it is not a data line.

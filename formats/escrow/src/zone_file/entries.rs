@@ -5,8 +5,11 @@ use crate::{
     error::{FileLocation, SourceError, display_name},
     list_input_files,
 };
+use decoding::{DecodeError, Encoding};
 use registry::types::zone_syntax;
+use spreadsheet::TableSource;
 use std::{
+    borrow::Cow,
     fs::File,
     io::{BufRead, BufReader, Cursor, Read},
     path::Path,
@@ -31,6 +34,7 @@ pub(super) struct Entry {
 pub(super) struct Entries<'a> {
     input: Box<dyn BufRead + 'a>,
     file: Arc<str>,
+    encoding: Encoding,
     line: u64,
     buffer: Vec<u8>,
     pub completeness: Completeness,
@@ -53,13 +57,14 @@ impl<'a> Entries<'a> {
         Entries {
             input: Box::new(input),
             file,
+            encoding: Encoding::UTF_8,
             line: 0,
             buffer: Vec::new(),
             completeness: Completeness::default(),
         }
     }
 
-    pub fn open(path: &Path) -> Result<Entries<'static>, SourceError> {
+    pub fn open(path: &Path, encoding: Option<Encoding>) -> Result<Entries<'static>, SourceError> {
         if path.metadata().map_err(SourceError::io(path))?.len() > ZONE_FILE_MAX {
             let message = format!(
                 "a zone file can have {} GiB: remove its RRSIG and NSEC records below the apex",
@@ -68,27 +73,28 @@ impl<'a> Entries<'a> {
             return Err(SourceError::in_file(path, message));
         }
 
-        let mut input = BufReader::new(File::open(path).map_err(SourceError::io(path))?);
-        let start = input.fill_buf().map_err(SourceError::io(path))?;
-        if let Some(kind) = spreadsheet::file_kind(start) {
+        let mut file = BufReader::new(File::open(path).map_err(SourceError::io(path))?);
+        let start = file.fill_buf().map_err(SourceError::io(path))?;
+        if let Ok(Some(kind)) = TableSource::bytes(start).kind(encoding) {
             return Err(SourceError::in_file(path, format!("this is {kind}, not a zone file in text form")));
         }
 
-        // PowerShell saves a command's output as UTF-16, and old Macs end lines with CR alone.
-        let is_plain = !start.contains(&0) && (start.contains(&b'\n') || !start.contains(&b'\r'));
-        if is_plain {
-            return Ok(Entries::new(input, display_name(path)));
+        // Old Macs end lines with CR alone.
+        let has_cr_alone = start.contains(&b'\r') && !start.contains(&b'\n');
+        let input = decoding::reader(file, encoding).map_err(|cause| SourceError::in_file(path, cause))?;
+        let encoding = input.get_ref().encoding;
+        if !has_cr_alone {
+            return Ok(Entries { encoding, ..Entries::new(input, display_name(path)) });
         }
 
         let mut bytes = Vec::new();
         input.take(CONVERTED_BYTES_MAX + 1).read_to_end(&mut bytes).map_err(SourceError::io(path))?;
         if bytes.len() as u64 > CONVERTED_BYTES_MAX {
             let name = list_input_files::file_name(path);
-            return Err(SourceError::in_file(path, format!("save {name} in UTF-8, with LF after each line")));
+            return Err(SourceError::in_file(path, format!("save {name} with LF after each line")));
         }
-        let file = display_name(path);
-        let (text, _) = spreadsheet::decode(&bytes).map_err(|error| SourceError::from_table(&file, error))?;
-        Ok(Entries::new(Cursor::new(text.replace("\r\n", "\n").replace('\r', "\n")), file))
+        bytes.iter_mut().filter(|byte| **byte == b'\r').for_each(|byte| *byte = b'\n');
+        Ok(Entries { encoding, ..Entries::new(Cursor::new(bytes), display_name(path)) })
     }
 
     /// `None` at the end of the file.
@@ -109,9 +115,7 @@ impl<'a> Entries<'a> {
                 return Ok(None);
             }
 
-            // Comments come in any encoding. A damaged name is refused later.
             let text = String::from_utf8_lossy(&self.buffer);
-            let text = text.strip_prefix('\u{feff}').unwrap_or(&text);
             self.line += 1;
             if !is_open {
                 entry.location.line = self.line;
@@ -125,11 +129,17 @@ impl<'a> Entries<'a> {
             }
 
             if text.starts_with(';') {
-                self.completeness.see_comment(text, &entry.location)?;
+                self.completeness.see_comment(&text, &entry.location)?;
             }
 
-            is_open = split(text, is_open, &mut entry.words)
+            is_open = split(&text, is_open, &mut entry.words)
                 .map_err(|error| SourceError::at(&entry.location, error))?;
+
+            // Nothing reads a comment, so it may be in any encoding.
+            if matches!(text, Cow::Owned(_)) && entry.words.iter().any(|word| word.contains('\u{fffd}')) {
+                let error = DecodeError::Malformed { line: self.line, encoding: self.encoding };
+                return Err(SourceError::at(&entry.location, error));
+            }
         }
         Ok(Some(entry))
     }

@@ -5,6 +5,7 @@ use crate::{
     error::{FileLocation, SourceError},
     source_report::sanitize,
 };
+use decoding::Encoding;
 use domain::base::iana::Rtype;
 use registry::{DomainName, types::dnssec::Ds};
 use std::{
@@ -67,8 +68,13 @@ impl OldZones {
     ///
     /// # Errors
     /// The file is malformed, doesn't have exactly one zone, or has one that was added before.
-    pub fn add_file(&mut self, path: &Path, origin: Option<&str>) -> Result<String, SourceError> {
-        let soa = find_soa(path, origin)?;
+    pub fn add_file(
+        &mut self,
+        path: &Path,
+        origin: Option<&str>,
+        encoding: Option<Encoding>,
+    ) -> Result<String, SourceError> {
+        let soa = find_soa(path, origin, encoding)?;
         if DomainName::parse(&soa.owner).is_err() {
             let message =
                 format!("this SOA record is for \"{}.\", which can't be a TLD", sanitize(&soa.owner));
@@ -79,7 +85,7 @@ impl OldZones {
             return Err(SourceError::in_file(path, message));
         }
 
-        let mut reader = ZoneReader::open(path, Some(&soa.owner))?;
+        let mut reader = ZoneReader::open(path, Some(&soa.owner), encoding)?;
         while let Some(record) = reader.read()? {
             // A transfer ends with the SOA record that it began with.
             if record.rtype == Rtype::SOA && (record.owner != soa.owner || record.data != soa.data) {
@@ -220,8 +226,12 @@ impl OldZones {
 }
 
 /// It is the first record in nearly all files.
-fn find_soa(path: &Path, origin: Option<&str>) -> Result<ZoneFileRecord, SourceError> {
-    let mut reader = ZoneReader::open(path, origin)?;
+fn find_soa(
+    path: &Path,
+    origin: Option<&str>,
+    encoding: Option<Encoding>,
+) -> Result<ZoneFileRecord, SourceError> {
+    let mut reader = ZoneReader::open(path, origin, encoding)?;
     while let Some(record) = reader.read()? {
         if record.rtype == Rtype::SOA {
             return Ok(record);

@@ -8,6 +8,7 @@ use crate::{
     error::{FileLocation, SourceError},
     source_report::sanitize,
 };
+use decoding::Encoding;
 use domain::base::iana::Rtype;
 use registry::types::dnssec::parse_algorithm;
 use std::{fs::File, io::Read, path::Path, sync::Arc};
@@ -101,8 +102,12 @@ impl<'a> ZoneReader<'a> {
     ///
     /// # Errors
     /// The file can't be opened, or is no text.
-    pub fn open(path: &Path, origin: Option<&str>) -> Result<ZoneReader<'static>, SourceError> {
-        Ok(ZoneReader::with(Entries::open(path)?, origin))
+    pub fn open(
+        path: &Path,
+        origin: Option<&str>,
+        encoding: Option<Encoding>,
+    ) -> Result<ZoneReader<'static>, SourceError> {
+        Ok(ZoneReader::with(Entries::open(path, encoding)?, origin))
     }
 
     /// As [`ZoneReader::open`], for a text in memory. `name` is what errors call it.

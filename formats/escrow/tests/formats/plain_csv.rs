@@ -18,11 +18,22 @@ fn beside_domains(file: &str, text: &str) -> TempDir {
 }
 
 #[test]
+fn a_code_page_is_read_only_if_it_is_named() {
+    let export = || folder(&[("domains.csv", [b"\xa3\xf3d\x9f\n", DOMAINS.as_bytes()].concat())]);
+    assert_refused(export(), "domains.csv:1: this line is not in UTF-8");
+
+    let files = export();
+    let source = RecordSource::open_with_encoding(files.path(), "windows-1250".parse().ok()).unwrap();
+    let read = ReadResult::from_source(&source).unwrap();
+    read.assert_notices(&["ignored: 1 line above the header, beginning with \"Łódź\""]);
+}
+
+#[test]
 fn every_dialect_reads_as_the_clean_file() {
     let clean = read(folder(&[("domains.csv", DOMAINS)]));
     assert_eq!(clean.domain("a.test").expiry, time("2030-01-31T00:00:00Z"));
     let tabs = format!("\u{FEFF}{}", DOMAINS.replace(',', "\t").replace('\n', "\r\n"));
-    let forms: [(&str, Vec<u8>, &[&str]); 9] = [
+    let forms: [(&str, Vec<u8>, &[&str]); 8] = [
         ("DOMAINS.CSV", format!("\u{FEFF}{DOMAINS},,\n\n").into(), &[]),
         ("domains.csv", DOMAINS.replace('\n', ",\r").into(), &[]),
         ("domains.csv", format!("sep=;\n{}", DOMAINS.replace(',', ";")).into(), &[]),
@@ -38,11 +49,6 @@ fn every_dialect_reads_as_the_clean_file() {
             "domains.csv",
             format!("{DOMAINS}name,registrar,expiry\n").into(),
             &["ignored: a repetition of the header"],
-        ),
-        (
-            "domains.csv",
-            [b"\xC4\n", DOMAINS.as_bytes()].concat(),
-            &["ignored: 1 line", "assumed: the file is not in UTF-8"],
         ),
     ];
     for (file, bytes, notices) in forms {

@@ -98,19 +98,18 @@ fn every_encoding_gives_the_same_text() {
     let wide = text.replace("UTF-8", "UTF-16");
     let latin = text.replace("UTF-8", "ISO-8859-1");
     let latin1 = |text: &str| text.chars().map(|c| u8::try_from(c).unwrap()).collect::<Vec<_>>();
-    let invalid: &[&str] = &["assumed: the encoding that the file's bytes show"];
-    for (bytes, notices) in [
-        (format!("\u{FEFF}{text}").into_bytes(), &[][..]),
-        (utf16(&format!("\u{FEFF}{wide}"), u16::to_le_bytes), &[]),
-        (utf16(&wide, u16::to_be_bytes), &[]),
-        (latin1(&latin), &[]),
-        (utf16(&format!("\u{FEFF}{text}"), u16::to_le_bytes), invalid),
-        (wide.clone().into_bytes(), invalid),
+    for bytes in [
+        format!("\u{FEFF}{text}").into_bytes(),
+        utf16(&format!("\u{FEFF}{wide}"), u16::to_le_bytes),
+        utf16(&wide, u16::to_be_bytes),
+        latin1(&latin),
+        utf16(&format!("\u{FEFF}{text}"), u16::to_le_bytes),
+        wide.clone().into_bytes(),
     ] {
         let read = read(folder(&[("deposit.xml", bytes)]));
         let ObjectRecord::Registrar(last) = &read.objects[999] else { panic!("a registrar") };
         assert_eq!(last.name, "Müller  &\u{A0}Söhne");
-        read.assert_notices(notices);
+        read.assert_notices(&[]);
     }
     assert_refused(folder(&[("deposit.xml", latin1(&text))]), "deposit.xml:5: this line is not in UTF-8");
 }

@@ -39,7 +39,7 @@ impl Completed {
 /// Reads `path` with the zone `xx.zone` beside or in it. The registry has `com.xx`, and `org.xx` with host attributes.
 fn complete(path: &Path, zone: &Path, tlds: TargetTlds) -> Result<Completed, SourceError> {
     let mut zones = OldZones::default();
-    zones.add_file(zone, None)?;
+    zones.add_file(zone, None, None)?;
     let mut source = RecordSource::open(path)?;
     let expiry = time("2030-01-01T00:00:00Z");
     let defaults = SourceDefaults { registrar: Some("nic".into()), expiry, ..SourceDefaults::default() };
@@ -167,6 +167,15 @@ fn relative_origins_never_add_up_to_more_than_a_name() {
         error.contains("xx.zone:27: with its origin, the name \"abcdefghi\" has more than 253"),
         "{error}"
     );
+}
+
+#[test]
+fn a_record_in_a_code_page_needs_its_name() {
+    let files = folder(&[("zone", b"xx. TXT \"\xa3\xf3d\x9f\"\n")]);
+    let first = |encoding| ZoneReader::open(&files.path().join("zone"), None, encoding).unwrap().read();
+    let error = first(None).err().unwrap().to_string();
+    assert!(error.contains("zone:1: this line is not in UTF-8"), "{error}");
+    assert!(first("windows-1250".parse().ok()).unwrap().is_some());
 }
 
 #[test]
@@ -389,7 +398,7 @@ fn what_is_kept_of_a_zone_has_limits() {
 
     let sparse = tempfile::NamedTempFile::new().unwrap();
     sparse.as_file().set_len((2 << 30) + 1).unwrap();
-    let error = ZoneReader::open(sparse.path(), None).err().unwrap().to_string();
+    let error = ZoneReader::open(sparse.path(), None, None).err().unwrap().to_string();
     assert!(error.contains("a zone file can have 2 GiB"), "{error}");
 }
 

@@ -1,7 +1,7 @@
 //! Turns a download from a bank into text: unpacks it, and decodes each file.
 
 use super::{STATEMENT_BYTES_MAX, STATEMENT_ROWS_MAX, StatementError, mt940};
-use encoding_rs::{Encoding, UTF_8, WINDOWS_1252};
+use decoding::Encoding;
 use spreadsheet::{ColumnSpec, FileKind, Grid, TableLayout, UPLOADED_WORKBOOK_BYTES_MAX};
 use std::io::{Cursor, Read};
 use zip::ZipArchive;
@@ -18,13 +18,12 @@ pub struct StatementFiles {
 }
 
 impl StatementFiles {
-    /// Reads a statement, or a ZIP archive of statements. A workbook becomes CSV. `encoding` is a label such as
-    /// `windows-1251`, for files that name none.
-    pub fn read(bytes: &[u8], encoding: Option<&str>) -> Result<StatementFiles, StatementError> {
+    /// Reads a statement, or a ZIP archive of statements. A workbook becomes CSV. `encoding` is for files that
+    /// state none.
+    pub fn read(bytes: &[u8], encoding: Option<Encoding>) -> Result<StatementFiles, StatementError> {
         if bytes.len() > STATEMENT_BYTES_MAX {
             return Err(StatementError::TooLarge);
         }
-        let encoding = encoding.map(by_label).transpose()?;
         let mut read = StatementFiles::default();
         if matches!(spreadsheet::file_kind(bytes), Some(FileKind::Zip | FileKind::Workbook)) {
             let archive = ZipArchive::new(Cursor::new(bytes)).map_err(damaged)?;
@@ -40,7 +39,7 @@ impl StatementFiles {
     fn unpack(
         &mut self,
         mut archive: ZipArchive<Cursor<&[u8]>>,
-        encoding: Option<&'static Encoding>,
+        encoding: Option<Encoding>,
     ) -> Result<(), StatementError> {
         if archive.len() > STATEMENT_FILES_MAX {
             return Err(StatementError::TooManyFiles);
@@ -82,7 +81,7 @@ impl StatementFiles {
         &mut self,
         name: &str,
         bytes: &[u8],
-        chosen: Option<&'static Encoding>,
+        encoding: Option<Encoding>,
         workbook_bytes_max: u64,
     ) -> Result<(), StatementError> {
         let layout = TableLayout::new([ColumnSpec::required("date").aliases(&[
@@ -91,25 +90,13 @@ impl StatementFiles {
             "buchungstag",
         ])]);
         let layout = layout.ignore_unknown_columns().money().workbook_limit(workbook_bytes_max);
-        let as_table = || spreadsheet::to_text(bytes, &layout);
-        let western = WINDOWS_1252.decode(bytes).0;
 
-        let (text, notices) = match (spreadsheet::file_kind(bytes), declared_encoding(bytes)?.or(chosen)) {
-            (Some(FileKind::Workbook | FileKind::Zip), _) => {
-                let (text, notices) = as_table()?;
+        let (text, notices) = match spreadsheet::file_kind(bytes) {
+            Some(FileKind::Workbook | FileKind::Zip) => {
+                let (text, notices) = spreadsheet::to_text(bytes, &layout)?;
                 (with_equal_rows(&text)?, notices)
             }
-            (_, Some(encoding)) => match encoding.decode(bytes) {
-                (text, _, false) => (text.into_owned(), Vec::new()),
-                _ => return Err(StatementError::WrongEncoding(encoding.name())),
-            },
-            // SWIFT's own characters are ASCII, so a wrong code page can only garble a name.
-            _ if mt940::is_mt940(&western) => {
-                spreadsheet::decode(bytes).unwrap_or_else(|_| (western.to_string(), Vec::new()))
-            }
-            (None | Some(FileKind::Xml), _) => spreadsheet::decode(bytes)
-                .map_err(|error| StatementError::NoEncoding(error.line.unwrap_or(1)))?,
-            _ => as_table()?,
+            _ => (decode(bytes, encoding)?, Vec::new()),
         };
 
         self.notices.extend(notices.iter().map(|notice| format!("{name} {notice}").trim_start().to_owned()));
@@ -123,17 +110,12 @@ fn damaged(cause: impl std::fmt::Display) -> StatementError {
     StatementError::Archive(cause.to_string())
 }
 
-fn by_label(label: &str) -> Result<&'static Encoding, StatementError> {
-    Encoding::for_label(label.as_bytes()).ok_or_else(|| StatementError::UnknownEncoding(label.to_owned()))
-}
-
-/// The code page in an XML declaration. Editors save as UTF-8 and leave the declaration, so valid UTF-8 overrules it.
-fn declared_encoding(bytes: &[u8]) -> Result<Option<&'static Encoding>, StatementError> {
-    let start = String::from_utf8_lossy(&bytes[..bytes.len().min(200)]);
-    let declaration = start.trim_start().strip_prefix("<?xml").and_then(|rest| rest.split("?>").next());
-    let label = declaration.and_then(|text| text.split_once("encoding")?.1.split(['"', '\'']).nth(1));
-    let encoding = label.filter(|_| std::str::from_utf8(bytes).is_err()).map(by_label).transpose()?;
-    Ok(encoding.filter(|encoding| encoding.output_encoding() != UTF_8))
+fn decode(bytes: &[u8], encoding: Option<Encoding>) -> Result<String, spreadsheet::Error> {
+    // MT940 can have control characters, like binary data.
+    if spreadsheet::file_kind(bytes) == Some(FileKind::Xml) || mt940::is_mt940(&decoding::preview(bytes)) {
+        return Ok(decoding::decode(bytes, encoding)?);
+    }
+    Ok(spreadsheet::to_text(bytes, &TableLayout::default().encoding(encoding))?.0)
 }
 
 /// A row of a sheet ends with its last value. In CSV, that would look as if a cell were lost.

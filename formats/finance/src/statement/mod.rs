@@ -61,17 +61,19 @@ pub enum StatementError {
     Archive(String),
     #[error("the archive has more than {STATEMENT_FILES_MAX} files; export a shorter period")]
     TooManyFiles,
-    #[error("line {0} is not in UTF-8; name the file's encoding, as in `--encoding windows-1251`")]
-    NoEncoding(u64),
-    #[error("the encoding {0:?} is unknown; use one such as UTF-8, ISO-8859-2 or windows-1251")]
-    UnknownEncoding(String),
-    #[error("the file is not in {0}; check its encoding")]
-    WrongEncoding(&'static str),
     #[error("{name}: {error}")]
     InFile { name: String, error: Box<StatementError> },
 }
 
 impl StatementError {
+    pub fn is_wrong_encoding(&self) -> bool {
+        match self {
+            StatementError::Table(error) => error.is_wrong_encoding,
+            StatementError::InFile { error, .. } => error.is_wrong_encoding(),
+            _ => false,
+        }
+    }
+
     /// Adds the name of a file in an archive, unless it is empty.
     pub fn in_file(self, name: &str) -> StatementError {
         if name.is_empty() {
@@ -164,7 +166,7 @@ pub struct StatementOptions {
 
 /// Whether a statement is neither XML nor MT940.
 pub fn is_table(text: &str) -> bool {
-    !text.trim_start_matches('\u{feff}').trim_start().starts_with('<') && !mt940::is_mt940(text)
+    !decoding::without_bom(text).trim_start().starts_with('<') && !mt940::is_mt940(text)
 }
 
 /// Reads one of the [`StatementFiles`].
@@ -172,7 +174,7 @@ pub fn parse_statement(text: &str, options: &StatementOptions) -> Result<BankSta
     if text.len() > STATEMENT_BYTES_MAX {
         return Err(StatementError::TooLarge);
     }
-    let start = text.trim_start_matches('\u{feff}').trim_start();
+    let start = decoding::without_bom(text).trim_start();
     if start.is_empty() {
         return Err(StatementError::Empty);
     }

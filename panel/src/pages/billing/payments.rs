@@ -6,7 +6,7 @@ use crate::{
         Alert, Banner, Block, Button, Card, Cell, Column, Form, Inline, Line, List, Page, Property, Section,
         Severity, Shape, Table,
     },
-    forms::{File, Optional, Options, OrShow, Words, file_upload, form},
+    forms::{EncodingName, File, Optional, Options, OrShow, Words, file_upload, form},
     i18n::group_digits,
     layout::object_page::ObjectPage,
     list_query::ListQuery,
@@ -41,7 +41,7 @@ form! {
         currency: Optional => only_if(currencies.len() > 1)
             .select([String::new()].iter().chain(currencies).map(|code| (code.clone(), code.clone())))
             .hint("billing-statement-currency-hint"),
-        encoding: Optional = "billing-encoding" => hint("billing-encoding-hint"),
+        encoding: Optional<EncodingName> = "file-encoding" => hint("file-encoding-hint"),
     }
 }
 
@@ -175,15 +175,18 @@ fn skipped(ctx: &RequestContext, result: &StatementImported) -> Vec<Block> {
 
 pub async fn import(ctx: RequestContext) -> PageResult {
     let form = list_page(&ctx).await?;
-    let UploadForm { file, currency, encoding } = UploadForm::parse(&ctx)?;
+    let UploadForm { file, currency, encoding } = UploadForm::parse(&ctx).or_show(&form)?;
     let is_resent = ctx.form.has(file_upload::RESENT);
     let bytes = if is_resent { file_upload::content(&ctx.form, file_upload::RESENT) } else { file };
     let bytes = bytes.ok_or_else(|| form.error_at("file", ctx.t("billing-import-no-file")))?;
-    let message = |error| match error {
-        StatementError::NoEncoding(_) => ctx.t("billing-encoding-needed"),
-        error => refusal_messages::to_sentence(&error.to_string()),
+    let message = |error: StatementError| {
+        if error.is_wrong_encoding() {
+            ctx.t("file-encoding-needed")
+        } else {
+            refusal_messages::to_sentence(&error.to_string())
+        }
     };
-    let read = finance::StatementFiles::read(&bytes, encoding.as_deref()).map_err(message).or_show(&form)?;
+    let read = finance::StatementFiles::read(&bytes, encoding).map_err(message).or_show(&form)?;
 
     let request = ImportStatement {
         currency,

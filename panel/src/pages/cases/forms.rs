@@ -4,8 +4,8 @@ use super::{Audience, categories, label, number, path, review, subpage, title};
 use crate::{
     components::{Button, Field, Form, Line, Page},
     forms::{
-        self, Choices, Date, FieldType, File, Invalid, Number, Optional, Options, OrShow, Parsed, Text,
-        Words, field_errors, form,
+        self, Choices, Date, EncodingName, FieldType, File, Invalid, Number, Optional, Options, OrShow,
+        Parsed, Text, Words, field_errors, form,
     },
     page_error::PageError,
     page_response::PageResult,
@@ -49,6 +49,7 @@ form! {
     struct NamesForm {
         names: Text = "abuse-names" => rows(6).initial_query().hint("abuse-names-hint"),
         file as "names-file": File = "abuse-file" => hint("abuse-file-hint"),
+        encoding: Optional<EncodingName> = "file-encoding" => hint("file-encoding-hint"),
     }
 }
 
@@ -117,14 +118,14 @@ pub(super) fn outcomes() -> impl Iterator<Item = &'static str> {
 
 /// The names that were typed, and those of an uploaded file. A form that is shown again then has them all.
 fn read_names(ctx: &mut RequestContext) -> Result<NameList, Line> {
-    let NamesForm { names, file } = NamesForm::parse(ctx)?;
+    let NamesForm { names, file, encoding } = NamesForm::parse(ctx)?;
     let mut list = forms::pasted_names::parse(ctx, &names, ListKind::Reported)?;
     let Some(bytes) = file else { return Ok(list) };
     if bytes.len() > FILE_BYTES_MAX {
         return Err(field_errors::at("names-file", ctx.t("abuse-file-hint")));
     }
 
-    let uploaded = NameList::from_file(&bytes, ListKind::Reported, None);
+    let uploaded = NameList::from_file(&bytes, encoding, ListKind::Reported, None);
     let uploaded = uploaded.map_err(|error| forms::pasted_names::message(ctx, &error))?;
     list.names.extend(uploaded.names);
     list.notices.extend(uploaded.notices);

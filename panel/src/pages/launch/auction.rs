@@ -2,7 +2,7 @@
 
 use crate::{
     components::{Card, Cell, Column, Form, Page, Table},
-    forms::{File, Text, form, pasted_names::with_notices},
+    forms::{EncodingName, File, Optional, OrShow, Text, form, pasted_names::with_notices},
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     refusal_messages::to_sentence,
@@ -12,6 +12,7 @@ use crate::{
         preview::{self, Dialog},
     },
 };
+use decoding::Encoding;
 use operations::{AllocateAuction, AuctionWinner, CheckAuction, FileDiagnostic, Mutation, Query};
 use registry::types::idn;
 use spreadsheet::{Error, TableNotice, TableReader, TableSource};
@@ -23,6 +24,7 @@ const ERRORS_MAX: usize = 50;
 form! {
     struct AuctionForm {
         file: File = "attachment-file" => hint("auction-file-hint"),
+        encoding: Optional<EncodingName> = "file-encoding" => hint("file-encoding-hint"),
         reason: Text => hint("reason-audit-hint"),
     }
 }
@@ -33,10 +35,12 @@ pub fn page(ctx: &RequestContext) -> Result<Page, PageError> {
     Ok(page.breadcrumb(super::PATH, ctx.t("applications-title")).form(form.back(ctx, super::PATH)))
 }
 
-fn read(bytes: &[u8]) -> Result<(Vec<AuctionWinner>, Vec<TableNotice>), Vec<FileDiagnostic>> {
-    let located = |error: Error| FileDiagnostic::at(error.line.unwrap_or(1) as usize, error.message);
-    let mut reader = TableReader::new(TableSource::bytes(bytes), &AuctionWinner::layout())
-        .map_err(|error| vec![located(error)])?;
+fn read(
+    bytes: &[u8],
+    encoding: Option<Encoding>,
+) -> Result<(Vec<AuctionWinner>, Vec<TableNotice>), Vec<Error>> {
+    let layout = AuctionWinner::layout().encoding(encoding);
+    let mut reader = TableReader::new(TableSource::bytes(bytes), &layout).map_err(|error| vec![error])?;
 
     let mut winners = Vec::new();
     let mut errors = Vec::new();
@@ -45,7 +49,7 @@ fn read(bytes: &[u8]) -> Result<(Vec<AuctionWinner>, Vec<TableNotice>), Vec<File
             AuctionWinner::parse(&row).map_err(|error| Error::in_row(row.line, error.to_string()))
         }) {
             Ok(winner) => winners.push(winner),
-            Err(error) => errors.push(located(error)),
+            Err(error) => errors.push(error),
         }
     }
     if errors.is_empty() { Ok((winners, reader.notices())) } else { Err(errors) }
@@ -62,11 +66,17 @@ fn refused(ctx: &RequestContext, page: Page, errors: &[FileDiagnostic]) -> PageE
 
 pub async fn upload(ctx: RequestContext) -> PageResult {
     let page = page(&ctx)?;
-    let AuctionForm { file, reason } = AuctionForm::parse(&ctx)?;
+    let AuctionForm { file, encoding, reason } = AuctionForm::parse(&ctx).or_show(&page)?;
     let bytes = file.ok_or_else(|| page.error_at("file", ctx.t("auction-no-file")))?;
-    let (check, notices) = match ctx.blocking(move |_| Ok(read(&bytes))).await? {
+    let (check, notices) = match ctx.blocking(move |_| Ok(read(&bytes, encoding))).await? {
         Ok((winners, notices)) => (CheckAuction { winners }, notices),
-        Err(errors) => return Err(refused(&ctx, page, &errors)),
+        Err(errors) if errors.iter().any(|error| error.is_wrong_encoding) => {
+            return Err(page.error_at("encoding", ctx.t("file-encoding-needed")));
+        }
+        Err(errors) => {
+            let located = |error: Error| FileDiagnostic::at(error.line.unwrap_or(1) as usize, error.message);
+            return Err(refused(&ctx, page, &Vec::from_iter(errors.into_iter().map(located))));
+        }
     };
 
     let context = ctx.operation_context()?;

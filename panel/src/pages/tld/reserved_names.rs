@@ -2,7 +2,7 @@
 
 use crate::{
     components::{Cell, Column, Form, Inline, Line, List, Page, Table},
-    forms::{self, File, Text, field_errors, form},
+    forms::{self, EncodingName, File, Optional, OrShow, Text, field_errors, form},
     layout::object_page::ObjectPage,
     list_query::ListQuery,
     page_error::PageError,
@@ -34,6 +34,7 @@ form! {
     struct ReservationForm(ctx, tlds: Vec<(String, String)>) {
         name: Text = "names" => rows(4).hint("reserved-names-hint"),
         file as "names-file": File = "reserved-file" => hint("reserved-file-hint"),
+        encoding: Optional<EncodingName> = "file-encoding" => hint("file-encoding-hint"),
         zone: Text => select(tlds).or_query().hint("reserved-zone-hint"),
         kind: Text => select_words("mark-{}", ["reserved", "blocked", "free-reserved", "free-blocked"]),
         note: Text => hint("reserved-note-hint"),
@@ -138,7 +139,7 @@ fn read_names(ctx: &RequestContext, input: &ReservationForm) -> Result<NameList,
             let args = [("command", cli_command(input, &input.zone).into())];
             return Err(field_errors::at("names-file", ctx.t_args("reserved-file-too-large", &args)));
         }
-        let uploaded = NameList::from_file(bytes, ListKind::Labels, None);
+        let uploaded = NameList::from_file(bytes, input.encoding, ListKind::Labels, None);
         let uploaded = uploaded.map_err(|error| forms::pasted_names::message(ctx, &error))?;
         list.names.extend(uploaded.names);
         list.notices.extend(uploaded.notices);
@@ -209,8 +210,8 @@ fn other_kind_error(
 }
 
 pub async fn change(ctx: RequestContext) -> PageResult {
-    let input = ReservationForm::parse(&ctx)?;
     let form = page(&ctx)?;
+    let input = ReservationForm::parse(&ctx).or_show(&form)?;
     let read =
         read_names(&ctx, &input).and_then(|list| Ok((split(&ctx, &list.names, &input)?, list.notices)));
     let ((name, labels), notices) = match read {

@@ -54,7 +54,7 @@ impl MoveSettings {
     pub fn old_zones(&self) -> Result<ZoneContent, CliError> {
         let mut content = ZoneContent::default();
         for (zone, path) in &self.zone_files {
-            content.add_file(&parse_zone(zone)?, path)?;
+            content.add_file(&parse_zone(zone)?, path, self.files.supplements.encoding)?;
         }
         Ok(content)
     }
@@ -126,7 +126,8 @@ impl StartArgs {
         }
         let mut text = String::new();
         for path in &self.policy {
-            let mut applied = policy::plan_and_apply(client, path, &self.settings.reason).await?;
+            let encoding = self.settings.files.supplements.encoding;
+            let mut applied = policy::plan_and_apply(client, path, encoding, &self.settings.reason).await?;
             if applied.status != 0 {
                 applied.text +=
                     "The new TLDs exist, and are closed. Correct the policy, and repeat this command.\n";

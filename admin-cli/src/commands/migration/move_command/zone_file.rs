@@ -1,6 +1,7 @@
 //! Reads zone files (RFC 1035 section 5) into a form in which they can be compared.
 
 use crate::{commands::migration::supplements::unreadable_zone, output::result::CliError};
+use decoding::Encoding;
 use domain::{
     base::{
         Name,
@@ -53,9 +54,14 @@ pub struct ZoneContent {
 }
 
 impl ZoneContent {
-    pub fn add_file(&mut self, zone: &DomainName, path: &Path) -> Result<(), CliError> {
+    pub fn add_file(
+        &mut self,
+        zone: &DomainName,
+        path: &Path,
+        encoding: Option<Encoding>,
+    ) -> Result<(), CliError> {
         let name = path.display().to_string();
-        let added = ZoneReader::open(path, Some(zone.as_str()))
+        let added = ZoneReader::open(path, Some(zone.as_str()), encoding)
             .and_then(|reader| self.add_records(zone, &name, reader));
         added.map_err(|error| unreadable_zone(&error, path, zone.as_str()))
     }
