@@ -28,7 +28,7 @@ pub struct AddQueryRule {
     #[serde(default)]
     #[arg(long)]
     pub block: bool,
-    /// Queries a minute from the whole network, in place of the default rates; 0 means no limit
+    /// Queries a minute from the whole network; 0 means no limit. Only a rate above the default replaces other limits
     #[serde(default)]
     #[arg(long, value_name = "N")]
     pub rate: Option<u32>,
@@ -200,7 +200,7 @@ impl Query for ListQueryRules {
     }
 }
 
-fn rule_view(StoredQueryRule { rule, reason }: StoredQueryRule) -> QueryRuleView {
+fn rule_view(StoredQueryRule { rule, reason, .. }: StoredQueryRule) -> QueryRuleView {
     QueryRuleView {
         network: rule.network.to_string(),
         services: rule.services.iter().map(ToString::to_string).collect(),

@@ -24,11 +24,12 @@ pub(super) fn query_rule_row(_: &Deriver<'_>, _: &RawKey, stored: &[u8]) -> Deri
     encode(Some(public_query_rule(codec::decode_record(stored)?)))
 }
 
-fn public_query_rule(StoredQueryRule { rule, reason: _ }: StoredQueryRule) -> StoredQueryRule {
+fn public_query_rule(StoredQueryRule { rule, reason: _, is_exemption }: StoredQueryRule) -> StoredQueryRule {
     let QueryRule { network, services, is_blocked, rate, quota, until } = rule;
     StoredQueryRule {
         rule: QueryRule { network, services, is_blocked, rate, quota, until },
         reason: String::new(),
+        is_exemption,
     }
 }
 

@@ -1,7 +1,7 @@
 //! Blocks, rates and quotas for the public queries of single networks. Each node's servers enforce them, so no rule of the
 //! registry depends on them. Edges have them without their reasons.
 
-use super::public_settings::PublicSettings;
+use super::public_settings;
 use crate::{
     CommandField, Refusal, Reply, RuleError, Timestamp,
     engine::{
@@ -33,7 +33,7 @@ pub struct QueryRule {
     pub network: IpNet,
     pub services: BTreeSet<QueryService>,
     pub is_blocked: bool,
-    /// Queries a minute, in place of the default rates. 0 means no limit.
+    /// Queries a minute. 0 means no limit.
     pub rate: Option<u32>,
     /// Queries in a day of UTC.
     pub quota: Option<u32>,
@@ -46,17 +46,18 @@ impl QueryRule {
     }
 
     /// Whether an address of the network may send more queries a minute than the default rates allow.
-    pub fn raises_a_rate(&self, defaults: &PublicSettings) -> bool {
-        let Some(rate) = self.rate else { return false };
+    pub(crate) fn raises_a_rate(&self, db: &impl Read) -> Result<bool, StorageError> {
+        let Some(rate) = self.rate else { return Ok(false) };
+        let defaults = public_settings::load(db)?.unwrap_or_default();
         let exceeds = |default: u32| default != 0 && (rate == 0 || rate > default);
-        self.services.iter().any(|service| {
+        Ok(self.services.iter().any(|service| {
             let default = match service {
                 QueryService::Whois => defaults.whois,
                 QueryService::Rdap => defaults.rdap,
                 QueryService::Das => defaults.das,
             };
             exceeds(default.per_source) || exceeds(default.per_network)
-        })
+        }))
     }
 }
 
@@ -65,6 +66,9 @@ pub struct StoredQueryRule {
     pub rule: QueryRule,
     /// Empty at an edge.
     pub reason: String,
+    /// Whether it replaces the default rates and the rules around it, which needs approval. Otherwise those apply too. It
+    /// is stored, so that lowering a default turns no rule into an exemption.
+    pub is_exemption: bool,
 }
 
 impl Record for StoredQueryRule {}
@@ -90,8 +94,14 @@ impl Rule for QueryRuleAdd {
         ctx.by.ensure_reason()?;
 
         let key = self.object();
-        let new = StoredQueryRule { rule: self.rule.clone(), reason: ctx.by.reason().to_owned() };
-        match ctx.get(&QUERY_RULE, &key)? {
+        let old = ctx.get(&QUERY_RULE, &key)?;
+        let was_exemption = old.as_ref().is_some_and(|old| old.is_exemption && old.rule == self.rule);
+        let new = StoredQueryRule {
+            rule: self.rule.clone(),
+            reason: ctx.by.reason().to_owned(),
+            is_exemption: was_exemption || self.rule.raises_a_rate(&*ctx)?,
+        };
+        match old {
             // A repeat must change no row, not even one that has ended.
             Some(old) if old == new => return Ok(Reply::Ok),
             Some(old) => ctx.replace(&QUERY_RULE, &key, &old, &new)?,

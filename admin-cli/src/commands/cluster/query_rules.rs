@@ -16,8 +16,8 @@ use operations::{AddQueryRule, ListQueryRules, QueryRuleView, RemoveQueryRule, p
 pub enum QueryRuleCommand {
     /// Block a network in WHOIS, RDAP and DAS on all nodes, or give it a rate or a quota. EPP is never affected.
     ///
-    /// A network has one rule, so this replaces its earlier one. The most specific network applies to a client. Each node
-    /// and each service counts by itself.
+    /// A network has one rule, so this replaces its earlier one. The default rates and the rules of wider networks apply
+    /// too, unless its rate is above the default. Each node and each service counts by itself.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin query-rule add 198.51.100.0/24 --block --reason scraper\n  \
         namingo-admin query-rule add 2001:db8::/48 --service rdap --rate 6000 --quota 500000 --reason research")]

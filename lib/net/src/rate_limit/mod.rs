@@ -5,7 +5,9 @@
 //! network (an IPv4 /24 or an IPv6 /56). So it does not help to use many addresses. After a minute without queries, a
 //! client may send the queries of a whole minute at once.
 //!
-//! A query allocates nothing, and shares a lock only with the clients of its rule, or of its set in a table.
+//! A rule adds its limits to those that would apply without it, unless it is an exemption.
+//!
+//! A query allocates nothing, and shares a lock only with the clients of its rules, or of its set in a table.
 
 mod address_table;
 mod allowance;
@@ -91,7 +93,7 @@ impl fmt::Debug for RateLimiter {
 
 impl RateLimiter {
     /// Replaces the default rates and the rules, also for open connections. What clients have used still counts. Of two
-    /// rules for the same network, the later one applies.
+    /// rules for the same network, the later one is the more specific.
     pub fn configure(&self, rates: QueryRates, rules: Vec<NetworkRule>) {
         let rules = RuleTable::new(rules, &self.policy.load().rules);
         self.policy.store(Arc::new(Policy { rates, rules }));
@@ -117,13 +119,33 @@ impl RateLimiter {
         let time_ms = self.time_ms.load(Ordering::Relaxed);
         let policy = self.policy.load();
 
-        let take_default = || self.take_default(policy.rates, client, queries, now);
         let result = match policy.rules.find(client, time_ms) {
-            Some(entry) => take_by_rule(entry, queries, now, time_ms, take_default),
-            None => take_default(),
+            Some(entry) => self.take_by_rules(&policy, entry, client, queries, now, time_ms),
+            None => self.take_default(policy.rates, client, queries, now),
         };
         self.traffic.count(client, queries, result.is_err(), now);
         result
+    }
+
+    /// Applies a rule, and the limits around it up to the first exemption.
+    fn take_by_rules(
+        &self,
+        policy: &Policy,
+        entry: &RuleEntry,
+        client: IpAddr,
+        queries: u32,
+        now: Duration,
+        time_ms: i64,
+    ) -> Result<(), Duration> {
+        take_by_rule(entry, queries, now, time_ms, || {
+            if entry.rule.is_exemption {
+                return Ok(());
+            }
+            match policy.rules.find_around(entry, client, time_ms) {
+                Some(around) => self.take_by_rules(policy, around, client, queries, now, time_ms),
+                None => self.take_default(policy.rates, client, queries, now),
+            }
+        })
     }
 
     fn take_default(
@@ -149,7 +171,7 @@ fn take_by_rule(
     queries: u32,
     now: Duration,
     time_ms: i64,
-    take_default: impl FnOnce() -> Result<(), Duration>,
+    take_around: impl FnOnce() -> Result<(), Duration>,
 ) -> Result<(), Duration> {
     let rule = &entry.rule;
     let wait_until = |end_ms: i64| {
@@ -161,7 +183,7 @@ fn take_by_rule(
     }
     // The busiest clients are often those without limits, so they take no lock here.
     if rule.per_minute == Some(0) && rule.per_day.is_none() {
-        return Ok(());
+        return take_around();
     }
 
     let mut usage = entry.usage.lock();
@@ -172,11 +194,14 @@ fn take_by_rule(
         return Err(wait_until((day + 1) * DAY_MS));
     }
 
-    match rule.per_minute {
-        None => take_default()?,
-        Some(0) => {}
-        Some(per_minute) => usage.allowance.take(per_minute, queries, now)?,
+    // A query that another limit refuses must use up nothing of what the network shares.
+    let mut allowance = usage.allowance;
+    if let Some(per_minute @ 1..) = rule.per_minute {
+        allowance.take(per_minute, queries, now)?;
     }
+    take_around()?;
+
+    usage.allowance = allowance;
     usage.day = day;
     usage.queries = total;
     Ok(())

@@ -10,7 +10,9 @@ use std::{collections::HashMap, net::IpAddr, sync::Arc};
 pub struct NetworkRule {
     pub network: IpNet,
     pub is_blocked: bool,
-    /// Replaces the default rates. 0 means no limit.
+    /// Whether it replaces the default rates and the rules around it. Otherwise those apply too.
+    pub is_exemption: bool,
+    /// 0 means no limit.
     pub per_minute: Option<u32>,
     /// In a day of UTC.
     pub per_day: Option<u32>,
@@ -20,7 +22,18 @@ pub struct NetworkRule {
 
 impl NetworkRule {
     pub fn unlimited(network: IpNet) -> NetworkRule {
-        NetworkRule { network, is_blocked: false, per_minute: Some(0), per_day: None, until_ms: None }
+        NetworkRule {
+            network,
+            is_blocked: false,
+            is_exemption: true,
+            per_minute: Some(0),
+            per_day: None,
+            until_ms: None,
+        }
+    }
+
+    fn applies_to(&self, client: IpAddr, time_ms: i64) -> bool {
+        self.network.contains(&client) && self.until_ms.is_none_or(|until_ms| time_ms < until_ms)
     }
 }
 
@@ -55,6 +68,10 @@ impl RuleTable {
         let mut table = RuleTable(Vec::with_capacity(rules.len()));
         for rule in rules {
             let parent = table.innermost(table.0.len(), |around| around.network.contains(&rule.network));
+            // A query locks the usage of both, so two rules for one network can't share it.
+            if let Some(earlier) = table.0.last_mut().filter(|it| it.rule.network == rule.network) {
+                earlier.usage = Arc::default();
+            }
             let usage = usages.get(&rule.network).copied().cloned().unwrap_or_default();
             table.0.push(RuleEntry { rule, usage, parent });
         }
@@ -63,10 +80,13 @@ impl RuleTable {
 
     pub(super) fn find(&self, client: IpAddr, time_ms: i64) -> Option<&RuleEntry> {
         let count = self.0.partition_point(|entry| entry.rule.network.addr() <= client);
-        let applies = |rule: &NetworkRule| {
-            rule.network.contains(&client) && rule.until_ms.is_none_or(|until_ms| time_ms < until_ms)
-        };
-        self.innermost(count, applies).map(|position| &self.0[position])
+        self.innermost(count, |rule| rule.applies_to(client, time_ms)).map(|position| &self.0[position])
+    }
+
+    /// The rule that [`RuleTable::find`] would return without `inner` and the rules within it.
+    pub(super) fn find_around(&self, inner: &RuleEntry, client: IpAddr, time_ms: i64) -> Option<&RuleEntry> {
+        let count = inner.parent? + 1;
+        self.innermost(count, |rule| rule.applies_to(client, time_ms)).map(|position| &self.0[position])
     }
 
     /// Searches the last of the first `count` rules, and those around it. Networks never overlap in part, so no other of

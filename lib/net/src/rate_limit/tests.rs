@@ -16,6 +16,10 @@ fn blocked(network: &str) -> NetworkRule {
     NetworkRule { is_blocked: true, ..unlimited(network) }
 }
 
+fn limited(network: &str, per_minute: u32) -> NetworkRule {
+    NetworkRule { is_exemption: false, per_minute: Some(per_minute), ..unlimited(network) }
+}
+
 fn take(limiter: &Arc<RateLimiter>, client: &str, queries: u32) -> bool {
     limiter.for_client(client.parse().unwrap()).take(queries).is_ok()
 }
@@ -77,15 +81,49 @@ fn a_block_reaches_an_open_connection_and_ends_on_time() {
 }
 
 #[test]
-fn a_rules_rate_replaces_the_defaults_and_its_network_shares_it() {
+fn an_exemptions_rate_replaces_the_defaults_and_its_network_shares_it() {
     let limiter = limiter(1, 1, &[NetworkRule { per_minute: Some(4), ..unlimited("192.0.0.0/16") }]);
     assert!(take(&limiter, "192.0.2.1", 3));
     assert!(!take(&limiter, "192.0.3.1", 3) && take(&limiter, "192.0.3.1", 1));
 }
 
 #[test]
+fn rules_for_single_addresses_do_not_escape_the_rate_of_their_network() {
+    let clients = Vec::from_iter((1..=10).map(|host| format!("192.0.2.{host}")));
+    let rules = Vec::from_iter(clients.iter().map(|client| limited(&format!("{client}/32"), 2)));
+    let limiter = limiter(2, 6, &rules);
+    assert_eq!(clients.iter().filter(|client| take(&limiter, client, 2)).count(), 3);
+}
+
+#[test]
+fn only_an_exemption_escapes_the_rules_around_it() {
+    let rules = [
+        blocked("10.0.0.0/8"),
+        limited("10.0.0.1/32", 5),
+        limited("192.0.2.0/24", 3),
+        NetworkRule { until_ms: Some(0), ..unlimited("192.0.2.0/25") },
+        limited("192.0.2.1/32", 5),
+        limited("192.0.2.2/32", 0),
+        unlimited("192.0.2.3/32"),
+    ];
+    let limiter = limiter(10, 100, &rules);
+    assert!(!take(&limiter, "10.0.0.1", 1));
+    assert!(!take(&limiter, "192.0.2.1", 4));
+    assert!(take(&limiter, "192.0.2.1", 3), "the refused queries have used up nothing");
+    assert!(!take(&limiter, "192.0.2.2", 1) && take(&limiter, "192.0.2.3", 1000));
+}
+
+#[test]
+fn two_limits_for_one_network_both_apply_after_a_change_of_the_rules() {
+    let rules = [limited("192.0.2.0/24", 2), limited("192.0.2.0/24", 5)];
+    let limiter = limiter(0, 0, &rules);
+    limiter.configure(QueryRates::default(), rules.to_vec());
+    assert!(take(&limiter, "192.0.2.1", 2) && !take(&limiter, "192.0.2.1", 1));
+}
+
+#[test]
 fn a_quota_counts_answers_and_is_refilled_only_by_the_next_day() {
-    let quota = NetworkRule { per_minute: None, per_day: Some(5), ..unlimited("192.0.2.0/24") };
+    let quota = NetworkRule { per_minute: None, per_day: Some(5), ..limited("192.0.2.0/24", 0) };
     let limiter = limiter(3, 0, &[quota]);
     assert!(!take(&limiter, "192.0.2.1", 4), "the default rate still applies");
     assert!(take(&limiter, "192.0.2.1", 3) && take(&limiter, "192.0.2.2", 2));

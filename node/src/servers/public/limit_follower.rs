@@ -10,7 +10,7 @@ use registry::{
     engine::tables::{PUBLIC_SETTINGS, QUERY_RULE},
     repository::{
         public_settings::{PublicSettings, QueryRate},
-        query_rules::{self, QueryRule, QueryService, StoredQueryRule},
+        query_rules::{self, QueryService, StoredQueryRule},
     },
 };
 use storage::{StorageError, View};
@@ -78,9 +78,9 @@ impl LimitFollower {
             (QueryService::Das, &self.limiters.das, settings.das),
             (QueryService::Rdap, &self.limiters.rdap, settings.rdap),
         ] {
-            // These come first, so that a rule for the same network overrides them.
+            // These come first, so that a rule for the same network limits them.
             let unlimited = settings.unlimited.iter().copied().map(NetworkRule::unlimited);
-            let rules = stored.iter().map(|it| &it.rule).filter(|rule| rule.services.contains(&service));
+            let rules = stored.iter().filter(|it| it.rule.services.contains(&service));
 
             let QueryRate { per_source, per_network } = rate;
             limiter.configure(
@@ -91,10 +91,12 @@ impl LimitFollower {
     }
 }
 
-fn network_rule(rule: &QueryRule) -> NetworkRule {
+fn network_rule(stored: &StoredQueryRule) -> NetworkRule {
+    let rule = &stored.rule;
     NetworkRule {
         network: rule.network,
         is_blocked: rule.is_blocked,
+        is_exemption: stored.is_exemption,
         per_minute: rule.rate,
         per_day: rule.quota,
         until_ms: rule.until.map(|until| until.0),

@@ -24,7 +24,7 @@ use crate::{
     launch::{self, ApplicationDecide, AuctionAllocate, Decision},
     registrar::{self, RegistrarMoveAll, RegistrarUpdate},
     registry_lock::{LockAction, RegistryLockAct},
-    repository::{public_settings, query_rules::QueryRuleAdd},
+    repository::query_rules::QueryRuleAdd,
     verification::{CaseDecide, VerificationReview},
 };
 use storage::{Read, StorageError};
@@ -115,8 +115,7 @@ pub(crate) fn settings_change(set: &ApprovalSettingsSet, query: &ApprovalQuery<'
 
 /// A higher rate removes a protection, as in the public settings. A block or a tighter limit is urgent, and never waits.
 pub(crate) fn query_rule(add: &QueryRuleAdd, query: &ApprovalQuery<'_, impl Read>) -> Need {
-    let defaults = public_settings::load(query.db)?.unwrap_or_default();
-    critical_if(add.rule.raises_a_rate(&defaults))
+    critical_if(add.rule.raises_a_rate(query.db)?)
 }
 
 /// It lets its author act as a registrar or a registrant. This includes what nodes send in their name.

@@ -11,7 +11,10 @@ use crate::{
 use registry::{
     Actor, Command, Outcome, Refusal, StampedRequest, Timestamp,
     engine::tables::QUERY_RULE,
-    repository::query_rules::{self, QueryRule, QueryRuleAdd, QueryRuleRemove, QueryService, RULES_MAX},
+    repository::{
+        public_settings::{PublicSettings, PublicSettingsSet, QueryRate},
+        query_rules::{self, QueryRule, QueryRuleAdd, QueryRuleRemove, QueryService, RULES_MAX},
+    },
 };
 use storage::View;
 
@@ -97,7 +100,7 @@ fn an_edge_has_a_rule_without_its_reason() {
 }
 
 #[test]
-fn only_a_rate_above_the_default_waits_for_approval() {
+fn only_a_rate_above_the_default_waits_for_approval_and_is_an_exemption() {
     let fixture = with_staff(Fixture::new());
     let limit = |services: &[QueryService], rate: Option<u32>| {
         let rule = QueryRule {
@@ -111,13 +114,26 @@ fn only_a_rate_above_the_default_waits_for_approval() {
         Command::QueryRuleAdd(QueryRuleAdd { rule })
     };
 
+    let is_exemption = || {
+        let edge = registry::public::copy_of(&fixture.view()).unwrap();
+        query_rules::all(&edge.view()).unwrap()[0].is_exemption
+    };
+
     fixture.done(&staff("ada"), block(NETWORK, None));
     fixture.done(&staff("ada"), limit(&QueryService::ALL, None));
     fixture.done(&staff("ada"), limit(&QueryService::ALL, Some(120)));
     fixture.done(&staff("ada"), limit(&[QueryService::Rdap], Some(600)));
+    assert!(!is_exemption());
+
+    let rdap = QueryRate { per_source: 10, per_network: 100 };
+    let settings = PublicSettings { rdap, ..PublicSettings::default() };
+    fixture.operate(Command::PublicSettingsSet(Box::new(PublicSettingsSet { settings })));
+    assert!(!is_exemption(), "nobody has approved it");
+
     assert_waits(&fixture, limit(&QueryService::ALL, Some(121)));
     approve(&fixture, limit(&[QueryService::Das], Some(0)));
     assert_eq!(query_rules::all(&fixture.view()).unwrap()[0].rule.rate, Some(0));
+    assert!(is_exemption());
     fixture.done(&staff("ada"), remove(NETWORK));
 }
 
