@@ -137,16 +137,14 @@ impl SubmittedCommand {
             Command::ProviderSet(set) if set.secret.is_some() => Some("secret"),
             _ => None,
         };
-        let warning = secret
-            .map(|secret| format!("The earlier {secret} is kept. A new one is neither compared nor stored."));
-        SubmittedCommand {
-            command,
-            svtrid,
-            reply,
-            charges: Vec::new(),
-            warnings: Vec::from_iter(warning),
-            unchanged: true,
+        let mut warnings = Vec::from_iter(secret.map(|secret| {
+            format!("The earlier {secret} is kept. A new one is neither compared nor stored.")
+        }));
+        let is_waiting = matches!(reply, Reply::ApprovalRequested { .. });
+        if !is_waiting && matches!(&command, Command::DomainCaseAct(act) if act.note.is_some()) {
+            warnings.push("Your text or URLs were not stored. To add them, use `case note`.".to_owned());
         }
+        SubmittedCommand { command, svtrid, reply, charges: Vec::new(), warnings, unchanged: true }
     }
 
     /// The number of the approval that the command waits for.

@@ -218,7 +218,8 @@ impl CaseCommand {
                 let receipt = client.call(&request).await?;
                 let text =
                     format!("case {}: the domains are added (svTRID {})", request.number, receipt.svtrid);
-                return with_names(receipt, &text, preview.as_ref().ok());
+                let output = with_names(&receipt, &text, preview.as_ref().ok())?;
+                return Ok(output.or_unchanged(receipt.unchanged).with_warnings(&receipt.warnings));
             }
             CaseCommand::Attach { number, file } => {
                 let bytes = input::read_bytes(&file, ATTACHMENT_BYTES_MAX as u64)?;

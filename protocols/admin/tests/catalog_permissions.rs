@@ -138,7 +138,7 @@ fn requests(route: &str, fixture: &Fixture) -> Vec<Value> {
         "money/remind" | "money/correct" => vec![json!({"number": "2027-000001"})],
         "money/reverse" => vec![json!({"registrar": "alpha", "payment": "B1"})],
         "duty/resend" => vec![json!({"kind": "deposit", "tld": "example", "reason": "test"})],
-        "duty/remove" => vec![json!({"kind": "escrow", "tld": "example", "reason": "test"})],
+        "duty/remove" => vec![json!({"kind": "icann-api", "tld": "thick", "reason": "test"})],
         "duty/set-tmdb" => {
             vec![json!({"tld": "example", "url": "https://tmdb.example", "user": "a", "password": "b"})]
         }
@@ -278,6 +278,8 @@ async fn fixture() -> Fixture {
     )
     .await;
     node.request::<CreateTld>(json!({"name": "thick", "model": "maximum", "roid_suffix": "Y"})).await;
+    let account = json!({"tld": "thick", "url": "https://reports.invalid", "password": "secret"});
+    node.request::<operations::SetIcannAccount>(account).await;
     node.create_contact("ada-1");
     pay_in_advance(&node).await;
     let role =

@@ -135,6 +135,21 @@ async fn what_only_resembles_a_repeat_is_refused_or_written() {
 }
 
 #[tokio::test]
+async fn a_repeated_step_of_a_case_says_that_its_text_is_not_stored() {
+    let node = Node::start().await;
+    node.create_registrars(&["alpha"]).await;
+    as_root(&node, "tld create example --open --minimum-data").await;
+    node.register("one.example").await;
+    as_root(&node, "case open one.example --category phishing --measure lock").await;
+
+    let before = index(&node);
+    assert_has(&as_root(&node, "case measure 1 lock --text again").await, &[UNCHANGED, "`case note`"]);
+    assert_eq!(as_root(&node, "case add 1 one.example").await, UNCHANGED);
+    assert_eq!(as_root(&node, "duty remove escrow example --reason test").await, UNCHANGED);
+    assert_eq!(index(&node), before);
+}
+
+#[tokio::test]
 async fn a_registrar_is_onboarded_after_its_create_and_again_with_other_values() {
     let node = Node::start().await;
     as_root(&node, "registrar create alpha --name Alpha").await;

@@ -3,6 +3,9 @@
 use crate::{
     Command,
     auth::{Permission, Role},
+    cases::CaseAction,
+    registry_lock::{LockAction, NewLockChange},
+    verification::CaseDecision,
     zone::ZoneDecision,
 };
 
@@ -54,18 +57,38 @@ pub(super) fn read_permissions(command: &Command) -> &'static [Permission] {
         | Command::RegistrarSetBilling(_)
         | Command::SellerSet(_)
         | Command::StaffFiguresSet(_) => &[AccountRead],
+        Command::BankAssign(assign) if assign.registrar.is_none() => &[AccountRead],
 
         Command::DomainCreate(create) if create.authinfo.stored.is_none() => &[DomainRead],
         Command::DomainUpdate(update) if update.authinfo.is_none() => &[DomainRead],
         Command::DomainMove(_)
+        | Command::DomainDelete(_)
         | Command::DomainSetClass(_)
         | Command::DomainExempt(_)
         | Command::HostCreate(_)
         | Command::HostUpdate(_) => &[DomainRead],
         Command::ContactUpdate(update) if update.has_only_statuses() => &[ContactRead],
 
+        Command::DomainCaseAct(act) if !matches!(act.action, CaseAction::Note | CaseAction::Answer) => {
+            &[DomainRead]
+        }
+        Command::DomainCasesClose(close) if !close.numbers.is_empty() => &[DomainRead],
+        Command::DomainCasesMerge(merge) if !merge.numbers.is_empty() => &[DomainRead],
+        // Lock contacts are personal data.
+        Command::RegistryLockAct(act)
+            if matches!(
+                act.action,
+                LockAction::Relock
+                    | LockAction::Request(NewLockChange::Unlock { .. } | NewLockChange::Remove)
+            ) =>
+        {
+            &[DomainRead]
+        }
+        Command::CaseDecide(decide) if matches!(decide.decision, CaseDecision::Hold) => &[VerificationRead],
+
         Command::ProviderSet(_)
         | Command::DestinationSet(_)
+        | Command::DestinationRemove(_)
         | Command::MaintenanceSet(_)
         | Command::FindingAccept(_)
         | Command::QueryRuleAdd(_)

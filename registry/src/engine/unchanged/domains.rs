@@ -5,7 +5,10 @@ use crate::{
     Command, CommandField, ContactId, Reply, RuleError,
     billing::STANDARD,
     contact::{self, ContactRole},
-    domain::{self, Domain, DomainCreate, DomainStage, DomainUpdate, NameServers, SecDns, SecDnsUpdate},
+    domain::{
+        self, Domain, DomainCreate, DomainDelete, DomainStage, DomainUpdate, NameServers, SecDns,
+        SecDnsUpdate,
+    },
     engine::tables::CONTACT,
     host::{self, HostCreate, HostUpdate},
     registrar,
@@ -73,6 +76,14 @@ impl RepeatCheck<'_> {
             expiry: domain.expiry,
             weak_authinfo: None,
         }))
+    }
+
+    /// A name that is purged can't be told from a mistyped one.
+    pub(super) fn deleted_domain(&self, delete: &DomainDelete) -> Result<Option<Reply>, RuleError> {
+        let is_deleted = self.domain(&delete.name)?.is_some_and(|domain| {
+            matches!(domain.stage, DomainStage::Redemption { .. } | DomainStage::PendingDelete { .. })
+        });
+        Ok(is_deleted.then_some(Reply::DomainDeleted { pending: true }))
     }
 
     pub(super) fn created_host(&self, create: &HostCreate) -> Result<Option<Reply>, RuleError> {

@@ -2,6 +2,7 @@
 //!
 //! This is a check before the log, and no rule depends on it. A command that it doesn't recognize is executed as usual.
 
+mod cases;
 mod declared;
 mod domains;
 mod settings;
@@ -70,7 +71,13 @@ impl RepeatCheck<'_> {
             Command::DomainCreate(create) => return self.created_domain(create),
             Command::HostCreate(create) => return self.created_host(create),
             Command::MaintenanceSet(set) => return self.announced_maintenance(set),
-            other => self.has_object(other)? || self.has_account(other)? || self.has_setting(other)?,
+            Command::DomainDelete(delete) => return self.deleted_domain(delete),
+            other => {
+                self.has_object(other)?
+                    || self.has_account(other)?
+                    || self.has_setting(other)?
+                    || self.has_step(other)?
+            }
         };
         Ok(is_stored.then_some(Reply::Ok))
     }

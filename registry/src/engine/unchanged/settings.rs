@@ -29,6 +29,10 @@ impl RepeatCheck<'_> {
             Command::ZoneDecide(decide) => self.has_decision(decide)?,
             Command::ProviderSet(set) => self.has_provider(set)?,
             Command::DestinationSet(set) => self.has_destination(set)?,
+            Command::DestinationRemove(it) => {
+                self.tld(it.tld.as_str())?.is_some()
+                    && duties::destination(self.view, &it.tld, it.channel)?.is_none()
+            }
             Command::FindingAccept(it) => self
                 .view
                 .get(&ACCEPTED_FINDING, &it.id)?

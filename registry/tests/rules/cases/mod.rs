@@ -11,6 +11,7 @@ mod locks;
 mod measures;
 mod overlap;
 pub mod random;
+mod repeats;
 pub mod staff_measures;
 
 use crate::{
