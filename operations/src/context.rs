@@ -3,10 +3,11 @@
 use crate::{
     ApiError, ApiErrorKind, BoxFuture, Prepared, RequestLog, Services, SubmittedCommand,
     api_error::superseded,
-    approval_request, can_await_approval,
+    can_await_approval,
     dry_run::{DryRunLog, overrides::ReplyNotices},
     edge,
     operation::with_valid_reason,
+    unique_approval_request,
 };
 use registry::{
     Actor, Command, Freshness, Outcome, RecordVersion, Refusal, Reply, Request, SvTrid, Timestamp,
@@ -258,10 +259,22 @@ impl Context {
             Err(error)
                 if error.refusal.as_deref().is_some_and(|refusal| can_await_approval(&command, refusal)) =>
             {
-                if let Some(reply) = self.waiting_reply(actor, &command).await? {
+                let view = self.leader_view().await?;
+                if let Some(reply) = self.waiting_reply(&view, actor, &command)? {
                     return Ok(SubmittedCommand::repeated(command, self.services.svtrids.next(), reply));
                 }
-                self.execute(actor, approval_request(command.clone()).if_unchanged(version)).await?
+                let request = unique_approval_request(command.clone(), auth::approval::newest_seen(&view)?);
+                drop(view);
+
+                // An equal request can still reach the log first.
+                let result = self.execute(actor, request.if_unchanged(version)).await;
+                if result.as_ref().is_err_and(|error| error.reason == superseded().reason) {
+                    let view = self.leader_view().await?;
+                    if let Some(reply) = self.waiting_reply(&view, actor, &command)? {
+                        return Ok(SubmittedCommand::repeated(command, self.services.svtrids.next(), reply));
+                    }
+                }
+                result?
             }
             result => result?,
         };
@@ -288,13 +301,17 @@ impl Context {
     }
 
     /// The reply to an equal request that still waits for approval.
-    async fn waiting_reply(&self, actor: &Actor, command: &Command) -> Result<Option<Reply>, ApiError> {
+    fn waiting_reply(
+        &self,
+        view: &View,
+        actor: &Actor,
+        command: &Command,
+    ) -> Result<Option<Reply>, ApiError> {
         // A dry run shows what the approval would do.
         if self.is_dry_run() {
             return Ok(None);
         }
-        let view = self.leader_view().await?;
-        let waiting = WaitingRequests::load(self.services.repeat_check(&view, actor))?;
+        let waiting = WaitingRequests::load(self.services.repeat_check(view, actor))?;
         Ok(waiting.find(command)?)
     }
 

@@ -35,7 +35,7 @@ pub async fn fill(seeder: &Seeder<'_>) -> Result<(), JobError> {
 
     let credit =
         ManualEntry { registrar: "tulip".into(), money: setup::euros(15_000), corrects: None, invoice: None };
-    let request = ApprovalRequest { command: Box::new(Command::ManualEntry(credit)) };
+    let request = ApprovalRequest::new(Command::ManualEntry(credit));
     seeder
         .execute(Command::ApprovalRequest(request), colleague("Our share of their spring campaign"))
         .await?;

@@ -390,5 +390,10 @@ pub fn can_await_approval(command: &Command, refusal: &Refusal) -> bool {
 
 /// The command that stores `command` until a colleague approves it.
 pub fn approval_request(command: Command) -> Command {
-    Command::ApprovalRequest(approval::ApprovalRequest { command: Box::new(command) })
+    unique_approval_request(command, None)
+}
+
+/// Like [`approval_request`], but superseded if an equal request is stored after [`approval::newest_seen`] was read.
+pub fn unique_approval_request(command: Command, newest_seen: Option<u64>) -> Command {
+    Command::ApprovalRequest(approval::ApprovalRequest { command: Box::new(command), newest_seen })
 }

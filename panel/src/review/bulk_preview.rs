@@ -24,7 +24,7 @@ use crate::{
     request_context::RequestContext,
 };
 use futures_util::future::join_all;
-use operations::{CommandDetails, approval_request};
+use operations::{CommandDetails, unique_approval_request};
 use registry::{
     Command, CommandKind, Freshness, NameBinding, ObjectKind, Outcome, RecordVersion, Reply as RegistryReply,
     SvTrid, Timestamp,
@@ -369,6 +369,7 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
         return Ok(login::step_up_page(&ctx, ("batch", &text)).into());
     }
 
+    let newest_seen = approval::newest_seen(&view)?;
     let (states, ticket) =
         ctx.blocking(move |ctx| Ok((item_states(ctx, &view, &ticket, known)?, ticket))).await?;
 
@@ -388,8 +389,11 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
         let interrupted = outcomes.iter().find(|item| matches!(item, ItemOutcome::Unknown(_))).cloned();
         let mut pending = Vec::new();
         for (((_, command), (svtrid, _)), state) in chunk {
-            let command =
-                if ticket.needs_approval { approval_request(command.clone()) } else { command.clone() };
+            let command = if ticket.needs_approval {
+                unique_approval_request(command.clone(), newest_seen)
+            } else {
+                command.clone()
+            };
             let state = match (state, &interrupted) {
                 (ItemState::Ready(_), Some(unknown)) => ItemState::Settled(unknown.clone()),
                 _ => state.clone(),

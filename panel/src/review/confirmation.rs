@@ -17,7 +17,7 @@ use crate::{
     refusal_messages,
     request_context::RequestContext,
 };
-use operations::approval_request;
+use operations::unique_approval_request;
 use registry::{
     Command, CommandKind, Freshness, MINUTE_MS, NameBinding, Outcome, RecordVersion, Refusal,
     Reply as RegistryReply, SvTrid, Timestamp, Unavailable, auth,
@@ -131,12 +131,19 @@ async fn execute_ticket(ctx: &RequestContext, mut ticket: Ticket) -> PageResult 
 
     // Another change can still reach the log first.
     let version = RecordVersion::for_log(&view, &ticket.command)?;
+    let newest_seen = auth::approval::newest_seen(&view)?;
     drop(view);
 
     // A known outcome also goes through `submit`, which then runs only the steps that are left.
-    match submit(ctx, &by, &ticket, version, outcome).await {
+    match submit(ctx, &by, &ticket, version, newest_seen, outcome).await {
         Ok((Outcome::Superseded, _)) => {
-            let page = Box::pin(rebuild(ctx, ctx.latest_view().await, &ticket)).await?;
+            let view = ctx.latest_view().await;
+            if ticket.needs_approval
+                && let Some(response) = response_if_repeat(ctx, &view, &by, &ticket)?
+            {
+                return Ok(response);
+            }
+            let page = Box::pin(rebuild(ctx, view, &ticket)).await?;
             Ok(PageResponse::InvalidForm(Box::new(page)))
         }
         Ok((outcome, None)) => outcome_response(ctx, &ticket, outcome).await,
@@ -254,13 +261,14 @@ async fn submit(
     by: &registry::Actor,
     ticket: &Ticket,
     version: Option<RecordVersion>,
+    newest_seen: Option<u64>,
     known: Option<Outcome>,
 ) -> Result<(Outcome, Option<Outcome>), Unavailable> {
     if let Some(failed) = execute_steps(ctx, by, &ticket.dialog.before).await? {
         return Ok((failed, None));
     }
     let command = ticket.command.clone();
-    let command = if ticket.needs_approval { approval_request(command) } else { command };
+    let command = if ticket.needs_approval { unique_approval_request(command, newest_seen) } else { command };
     let outcome = match known {
         Some(outcome) => outcome,
         None => ctx.send(command.if_unchanged(version), by.clone(), ticket.svtrid).await?,

@@ -300,6 +300,7 @@ features! {
     OperationsNamesReserved = 10, "With `icann = true`, the names nic, rdds, whois and www are reserved for staff.";
     ServiceNamesReserved = 10, "The leader stores the host names of its `cluster.toml`, and only staff can register their domains.";
     PublicSettings = 10, "The terms, the query rates, the form of DAS and the permission for drills are stored, not read from files.";
+    EqualRequestsWaitOnce = 10, "Of an author's equal requests for approval that arrive together, only the first is stored.";
     RegistrarsKeepAnOwner = 10, "The last of a registrar's users who can manage users can't give that up.";
     SecrecyIsKeptOrRefused = 10, "A disclosure request that asks for secrecy is refused, and never granted, if its legal basis allows none.";
     DecisionsKeepTheirTarget = 10,

@@ -52,6 +52,18 @@ async fn a_repeat_gets_the_number_that_waits_and_then_needs_no_approval() {
 }
 
 #[tokio::test]
+async fn simultaneous_requests_get_one_number() {
+    let node = Node::start().await;
+    let operator = Administrator::of(&node).await;
+
+    let line = "registrar onboard beta --name Beta --email ops@beta.example";
+    let (one, other) = tokio::join!(operator.run(line, 4), operator.run(line, 4));
+    let replies = [one, other];
+    assert!(replies.iter().all(|reply| reply.contains("waits as approval 1,")), "{replies:?}");
+    assert_eq!(replies.iter().filter(|reply| reply.contains("an equal request")).count(), 1, "{replies:?}");
+}
+
+#[tokio::test]
 async fn a_request_that_differs_or_is_outdated_gets_a_new_number() {
     let node = Node::start().await;
     node.create_registrars(&["alpha"]).await;

@@ -181,7 +181,7 @@ async fn approver_sees_effects_beyond_object_fields() {
         (Command::TokenCreate(Box::new(token)), "85 %"),
         (Command::CaseDecide(decide), "Withdraw case"),
     ] {
-        let request = Command::ApprovalRequest(ApprovalRequest { command: Box::new(command) });
+        let request = Command::ApprovalRequest(ApprovalRequest::new(command));
         harness.run_ok(&Actor::operator("test").with_reason("agreed"), request);
         let number = approval::newest(&harness.view(), None, 1).unwrap()[0].0;
         assert_has(&harness.get("administrator", &format!("/approvals/{number}")).await, &[expected]);

@@ -79,7 +79,7 @@ async fn with_open_work() -> Harness {
     };
     harness.run_ok(
         &actor(&harness, "author"),
-        Command::ApprovalRequest(ApprovalRequest { command: Box::new(Command::ManualEntry(credit)) }),
+        Command::ApprovalRequest(ApprovalRequest::new(Command::ManualEntry(credit))),
     );
 
     report(&harness, "beta-name.test").await;

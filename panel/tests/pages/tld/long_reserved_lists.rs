@@ -32,9 +32,7 @@ async fn a_long_change_shows_its_first_names_and_a_count() {
     let apply = PolicyApply { policy: NewPolicy::Set(Box::new(set)), labels: Vec::new(), staged };
     harness.run_ok(
         &author,
-        Command::ApprovalRequest(ApprovalRequest {
-            command: Box::new(Command::PolicyApply(Box::new(apply))),
-        }),
+        Command::ApprovalRequest(ApprovalRequest::new(Command::PolicyApply(Box::new(apply)))),
     );
     let number = approval::newest(&harness.view(), None, 1).unwrap()[0].0;
 

@@ -1,10 +1,11 @@
 //! Requests four-eyes approval for a command.
 
 use super::{
-    Approval, LIFETIME_MS, PENDING_MAX, PENDING_PER_REGISTRAR_MAX, change_fingerprint::fingerprint, pending,
+    Approval, LIFETIME_MS, PENDING_MAX, PENDING_PER_REGISTRAR_MAX, change_fingerprint::fingerprint,
+    is_same_command, pending,
 };
 use crate::{
-    DAY_MS, Feature, HOUR_MS, NameBinding, RecordVersion,
+    Actor, DAY_MS, Feature, HOUR_MS, NameBinding, RecordVersion,
     auth::{
         self,
         sign_in::{self, UserMail},
@@ -20,7 +21,7 @@ use crate::{
 };
 use serde::{Deserialize, Deserializer, Serialize, de::Error};
 use std::cell::Cell;
-use storage::Read;
+use storage::{Read, StorageError};
 
 /// How long an approval stays readable after it expires. The journal keeps the result.
 const RETENTION_MS: i64 = 90 * DAY_MS;
@@ -39,6 +40,39 @@ thread_local! {
 pub struct ApprovalRequest {
     #[serde(deserialize_with = "nested_command")]
     pub command: Box<Command>,
+    /// From [`newest_seen`], on the state in which its author found no equal request. A later one supersedes it.
+    #[serde(with = "storage::Since::<10>")]
+    pub newest_seen: Option<u64>,
+}
+
+impl ApprovalRequest {
+    /// A request that is stored even if an equal one waits.
+    pub fn new(command: Command) -> ApprovalRequest {
+        ApprovalRequest { command: Box::new(command), newest_seen: None }
+    }
+
+    /// Whether its author's equal request has reached the log first. A rule can't open addresses, so all count as equal.
+    fn is_overtaken(&self, by: &Actor, waiting: &[(u64, Approval)]) -> bool {
+        let Some(seen) = self.newest_seen else { return false };
+        let later = waiting.iter().filter(|(number, other)| *number > seen && other.author == *by);
+        later
+            .filter_map(|(_, other)| other.planned.as_deref())
+            .any(|planned| is_same_command(&self.command, planned, |_, _, _| true))
+    }
+}
+
+/// The value for [`ApprovalRequest::newest_seen`]. `None` while the log can't hold it.
+pub fn newest_seen(db: &impl Read) -> Result<Option<u64>, StorageError> {
+    if !Feature::EqualRequestsWaitOnce.is_on(db)? {
+        return Ok(None);
+    }
+    newest_number(db).map(Some)
+}
+
+/// 0 before the first request.
+fn newest_number(db: &impl Read) -> Result<u64, StorageError> {
+    let last = db.range_rev(&APPROVAL, ..).next().transpose()?;
+    Ok(last.map_or(0, |(number, _)| number))
 }
 
 /// Reads the command. Each level of nesting takes one byte, so anyone with a node's certificate could send millions of
@@ -82,13 +116,15 @@ impl Rule for ApprovalRequest {
         let max = if registrar.is_some() { PENDING_PER_REGISTRAR_MAX } else { PENDING_MAX };
         let is_own = |(_, other): &&(u64, Approval)| other.author.registrar() == registrar;
         let waiting = pending(ctx, ctx.at)?;
+        if self.is_overtaken(ctx.by, &waiting) {
+            return Err(RuleError::Superseded);
+        }
         if waiting.iter().filter(is_own).count() >= max {
             let reason = format!("can't be made: {max} wait already");
             return Err(Refusal::ApprovalInvalid { number: 0, reason }.into());
         }
         // read before old approvals are deleted, so that no number is reused
-        let last = ctx.range_rev(&APPROVAL, ..).next().transpose()?;
-        let number = last.map_or(1, |(number, _)| number + 1);
+        let number = newest_number(&*ctx)? + 1;
         let until = ctx.at.plus_ms(LIFETIME_MS);
         purge_expired(ctx)?;
         let bindings = if Feature::DecisionsKeepTheirTarget.is_on(ctx)? {

@@ -13,8 +13,11 @@ use crate::{
     },
 };
 use registry::{
-    Command, DomainName, Refusal,
-    auth::{Role, approval::DOMAINS_PER_DAY},
+    Command, DomainName, Outcome, Refusal,
+    auth::{
+        Role,
+        approval::{self, ApprovalRequest, DOMAINS_PER_DAY},
+    },
     billing::{ManualEntry, ManualEntryBatch, Money, PurchaseTerms},
     contact::{ContactData, ContactDelete},
     domain::{self, DomainCreate},
@@ -272,4 +275,22 @@ fn stricter_rules_wait_for_the_upgrade() {
     assert_waits(&fixture, reserve_label("a", ReservationType::Blocked));
     fixture.done(&staff("ada"), post("50.00 EUR"));
     assert_waits(&fixture, post("0.01 EUR"));
+}
+
+#[test]
+fn of_equal_requests_that_were_prepared_together_only_one_waits() {
+    assert_eq!(approval::newest_seen(&Fixture::at_level(9).view()).unwrap(), None);
+
+    let fixture = with_staff(Fixture::new());
+    let newest_seen = approval::newest_seen(&fixture.view()).unwrap();
+    let request = |label: &str| {
+        let command = Box::new(reserve_label(label, ReservationType::Blocked));
+        Command::ApprovalRequest(ApprovalRequest { command, newest_seen })
+    };
+
+    fixture.done(&staff("ada"), request("a"));
+    assert_eq!(fixture.run(&staff("ada"), request("a")), Outcome::Superseded);
+    fixture.done(&staff("ada"), request("b"));
+    fixture.done(&staff("bob"), request("a"));
+    assert_eq!(approval::pending(&fixture.view(), fixture.now()).unwrap().len(), 3);
 }

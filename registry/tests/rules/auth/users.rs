@@ -78,7 +78,7 @@ pub fn begin(name: &str, token: u8, code: u64) -> Command {
 }
 
 pub fn request(command: Command) -> Command {
-    Command::ApprovalRequest(ApprovalRequest { command: Box::new(command) })
+    Command::ApprovalRequest(ApprovalRequest::new(command))
 }
 
 pub fn grant(number: u64) -> Command {

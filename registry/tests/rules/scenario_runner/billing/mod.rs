@@ -312,10 +312,7 @@ impl Runner<'_> {
                 (if is_pending { 1001 } else { 1000 }, fee_details)
             }
             Outcome::Refused(Refusal::ApprovalRequired) if step.text("do") == Some("book") => {
-                self.fixture.done(
-                    &by,
-                    Command::ApprovalRequest(ApprovalRequest { command: Box::new(self.command(step)) }),
-                );
+                self.fixture.done(&by, Command::ApprovalRequest(ApprovalRequest::new(self.command(step))));
                 (1001, None)
             }
             Outcome::Refused(no) => (no.code(), None),
