@@ -252,6 +252,7 @@ impl Context {
         warnings.extend(
             crate::registrar::currency_switch::caveats(&view, &command)?.iter().map(ToString::to_string),
         );
+        warnings.extend(crate::dry_run::caveats::wide_network(&command).as_ref().map(ToString::to_string));
         warnings.extend(crate::auth::step_after_approval(&view, &command));
         let notices = Box::pin(ReplyNotices::prepare(self, view, actor, &command)).await;
 

@@ -23,6 +23,7 @@ mod overrides;
 mod policy;
 mod policy_list_limits;
 mod price_changes;
+mod public_settings;
 mod repeats;
 mod run_cli;
 mod second_user;

@@ -124,6 +124,7 @@ impl Mutation for UpdatePublicSettings {
             das_single_digit: self.das_single_digit.unwrap_or(old.das_single_digit),
             drills: self.drills.unwrap_or(old.drills),
         };
+        settings.validate().map_err(|error| ApiError::bad_request(error.key(), error.to_string()))?;
         Prepared::based_on(&view, Command::PublicSettingsSet(Box::new(PublicSettingsSet { settings })))
     }
 }

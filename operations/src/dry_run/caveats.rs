@@ -6,6 +6,7 @@ use crate::{
     registrar::{at_risk, currency_switch},
     tld::{inner, release_warnings},
 };
+use ipnet::IpNet;
 use registry::{
     Command, DomainName, Refusal, Usage,
     auth::overrides::Override,
@@ -74,6 +75,8 @@ pub enum Caveat {
     ReachesDomains(BTreeSet<DomainName>),
     /// The clIDs of their sponsors, if the domains are too many to list.
     ReachesRegistrars(Vec<String>),
+    /// A query rule is for more addresses than one organization usually has.
+    WideNetwork(IpNet),
 }
 
 /// How a policy makes registrars pay more before the notice period is over.
@@ -103,6 +106,7 @@ pub(super) fn find(view: &View, command: &Command) -> Result<Vec<Caveat>, ApiErr
         Command::RegistrarFreeze(it) => at_risk::suspension_caveats(view, &it.handle),
         Command::RegistrarMoveAll(it) => at_risk::move_all_caveats(view, &it.from, &it.to),
         Command::DomainMove(it) => at_risk::move_caveats(view, &it.name, &it.to),
+        Command::QueryRuleAdd(_) => Ok(Vec::from_iter(wide_network(command))),
         _ => {
             let missed = release_warnings::missed_drop_fees(view, command)?;
             Ok(inner::left_out(view, command)?
@@ -112,6 +116,14 @@ pub(super) fn find(view: &View, command: &Command) -> Result<Vec<Caveat>, ApiErr
                 .collect())
         }
     }
+}
+
+/// For a query rule that is wider than an IPv4 /16 or an IPv6 /32.
+pub(crate) fn wide_network(command: &Command) -> Option<Caveat> {
+    let Command::QueryRuleAdd(add) = command else { return None };
+    let network = add.rule.network;
+    let usual_prefix_min = if network.addr().is_ipv4() { 16 } else { 32 };
+    (network.prefix_len() < usual_prefix_min).then_some(Caveat::WideNetwork(network))
 }
 
 /// Whom a change of a host or a contact reaches. Only for staff, because it names the domains of all registrars.
@@ -184,6 +196,13 @@ impl Display for Caveat {
                 f,
                 "This affects all domains of these registrars that use it, including any that are added meanwhile: {}.",
                 handles.join(", ")
+            ),
+            Caveat::WideNetwork(network) => write!(
+                f,
+                "{network} is a very wide network. This rule applies to the queries of every client from {} to {}, \
+                 including registrars.",
+                network.network(),
+                network.broadcast()
             ),
             Caveat::ShortNotice(early) => write!(f, "This waives the notice period: {early}."),
             Caveat::FundsHeld { registrar, amount } => {

@@ -5,7 +5,7 @@
 //!
 //! This folder also describes the effects that a dry run found. It may not send a command to the log.
 
-mod caveats;
+pub(crate) mod caveats;
 mod effects;
 pub(crate) mod overrides;
 pub(crate) mod repeated_entries;

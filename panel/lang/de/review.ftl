@@ -133,6 +133,7 @@ approval-grant-job-hint = Die Aktion startet sofort und läuft im Hintergrund. I
 approval-grant-move-hint = Es wird noch nichts übertragen. Nach Ihrer Freigabe muss dieser Befehl erneut ausgeführt werden: { $command }
 entry-likely-duplicate = Dies könnte ein Duplikat sein. { $amount } wurde am { $date } bereits für { $name } gebucht.
 review-equal-request = Dies könnte ein Duplikat sein. Antrag { $number } verlangt dasselbe.
+review-wide-network = { $network } ist ein sehr großes Netz. Diese Regel gilt für die Abfragen aller Clients von { $first } bis { $last }, auch für die der Registrare.
 review-reaches-domains = Dies betrifft die Domains, die das Objekt nutzen: { $names }.
 review-reaches-registrars = Dies betrifft alle Domains dieser Registrare, die das Objekt nutzen, auch solche, die inzwischen hinzukommen: { $names }.
 review-host-used-by = Domains, die diesen Nameserver nutzen: { $count }.

@@ -133,6 +133,7 @@ approval-grant-job-hint = The action starts immediately and runs in the backgrou
 approval-grant-move-hint = Nothing is transferred yet. After your approval, the author must run this command again: { $command }
 entry-likely-duplicate = This may be a duplicate. { $amount } was already posted for { $name }, on { $date }.
 review-equal-request = This may be a duplicate. Request { $number } asks for the same.
+review-wide-network = { $network } is a very wide network. This rule applies to the queries of every client from { $first } to { $last }, including registrars.
 review-reaches-domains = This affects the domains that use it: { $names }.
 review-reaches-registrars = This affects all domains of these registrars that use it, including any that are added meanwhile: { $names }.
 review-host-used-by = Domains that use this name server: { $count }.

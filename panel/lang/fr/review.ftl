@@ -133,6 +133,7 @@ approval-grant-job-hint = L’action démarre immédiatement et s’exécute en 
 approval-grant-move-hint = Rien n’est encore transféré. Après votre approbation, l’auteur doit relancer cette commande : { $command }
 entry-likely-duplicate = Il s’agit peut-être d’un doublon. { $amount } a déjà été comptabilisé pour { $name }, le { $date }.
 review-equal-request = Il s’agit peut-être d’un doublon. La demande { $number } porte sur la même chose.
+review-wide-network = { $network } est un réseau très étendu. Cette règle s’applique aux requêtes de tous les clients de { $first } à { $last }, y compris les bureaux d’enregistrement.
 review-reaches-domains = Cela concerne les domaines qui utilisent cet objet : { $names }.
 review-reaches-registrars = Cela concerne tous les domaines de ces bureaux d’enregistrement qui utilisent cet objet, y compris ceux ajoutés entre-temps : { $names }.
 review-host-used-by = Domaines qui utilisent ce serveur de noms : { $count }.

@@ -133,6 +133,7 @@ approval-grant-job-hint = De actie start direct en loopt op de achtergrond. Het 
 approval-grant-move-hint = Er wordt nog niets overgedragen. Na uw goedkeuring moet de aanvrager deze opdracht opnieuw uitvoeren: { $command }
 entry-likely-duplicate = Dit is mogelijk een duplicaat. { $amount } is op { $date } al geboekt voor { $name }.
 review-equal-request = Dit is mogelijk een duplicaat. Verzoek { $number } vraagt hetzelfde.
+review-wide-network = { $network } is een zeer groot netwerk. Deze regel geldt voor de opvragingen van alle clients van { $first } tot en met { $last }, ook voor die van registrars.
 review-reaches-domains = Dit raakt de domeinen die dit object gebruiken: { $names }.
 review-reaches-registrars = Dit raakt alle domeinen van deze registrars die dit object gebruiken, ook als ze er intussen bij komen: { $names }.
 review-host-used-by = Domeinen die deze nameserver gebruiken: { $count }.

@@ -87,6 +87,14 @@ pub(super) fn blocks(ctx: &RequestContext, caveat: &Caveat) -> Vec<Block> {
         Caveat::ReachesRegistrars(handles) => {
             ctx.t_args("review-reaches-registrars", &[("names", handles.join(", ").into())])
         }
+        Caveat::WideNetwork(network) => {
+            let args = [
+                ("network", network.to_string().into()),
+                ("first", network.network().to_string().into()),
+                ("last", network.broadcast().to_string().into()),
+            ];
+            ctx.t_args("review-wide-network", &args)
+        }
         Caveat::ShortNotice(early) => {
             let cause = match early {
                 ShortNotice::Increase(refusal) => refusal_message(ctx.texts, refusal),

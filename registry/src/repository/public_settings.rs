@@ -88,19 +88,52 @@ impl PublicSettings {
         ]
     }
 
-    fn validate(&self) -> Result<(), Refusal> {
-        let invalid =
-            |field: &str, reason: String| Err(Refusal::RepositoryInvalid { field: field.into(), reason });
-        if self.terms.as_deref().is_some_and(|text| !is_valid_terms(text)) {
-            return invalid("terms", format!("1 to {TERMS_MAX} printable characters"));
+    /// # Errors
+    /// The first value that the servers can't use.
+    pub fn validate(&self) -> Result<(), SettingError> {
+        self.terms.as_deref().map_or(Ok(()), validate_terms)?;
+        self.terms_url.as_deref().map_or(Ok(()), validate_url)?;
+        match self.rates_by_name().into_iter().find(|(_, rate)| *rate > RATE_MAX) {
+            Some((key, _)) => Err(SettingError::RateTooHigh(key)),
+            None => Ok(()),
         }
-        if self.terms_url.as_deref().is_some_and(|url| !is_valid_url(url)) {
-            return invalid("terms_url", "a URL such as https://registry.example/terms".into());
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum SettingError {
+    #[error("terms has no text; enter some, or leave it out for the default terms")]
+    TermsBlank,
+    #[error(
+        "terms has {0} characters, and the limit is {TERMS_MAX}; shorten it, and link to the full text with terms_url"
+    )]
+    TermsTooLong(usize),
+    #[error("terms has the control character {character:?} in line {line}; remove it, or use a space")]
+    TermsUnprintable { character: char, line: usize },
+    #[error(
+        "terms_url is not an HTTP or HTTPS URL with a valid host; use one such as https://registry.example/terms"
+    )]
+    UrlSyntax,
+    #[error(
+        "terms_url has a space, a quote, an angle bracket or a character outside ASCII; percent-encode it, as in %20"
+    )]
+    UrlNotPlain,
+    #[error("terms_url has {0} characters, and the limit is {URL_MAX}; use a shorter URL")]
+    UrlTooLong(usize),
+    #[error("{0} is above the limit of {RATE_MAX}; use a lower rate, or 0 for no limit")]
+    RateTooHigh(&'static str),
+}
+
+impl SettingError {
+    /// The setting's name in the admin API.
+    pub fn key(&self) -> &'static str {
+        match self {
+            SettingError::TermsBlank
+            | SettingError::TermsTooLong(_)
+            | SettingError::TermsUnprintable { .. } => "terms",
+            SettingError::UrlSyntax | SettingError::UrlNotPlain | SettingError::UrlTooLong(_) => "terms_url",
+            SettingError::RateTooHigh(key) => key,
         }
-        if let Some((field, _)) = self.rates_by_name().into_iter().find(|(_, rate)| *rate > RATE_MAX) {
-            return invalid(field, format!("0 to {RATE_MAX}"));
-        }
-        Ok(())
     }
 }
 
@@ -110,12 +143,38 @@ pub fn sorted_networks(networks: impl IntoIterator<Item = IpNet>) -> Vec<IpNet> 
 }
 
 pub fn is_valid_terms(text: &str) -> bool {
-    let is_printable = !text.chars().any(|c| c.is_control() && c != '\n');
-    is_printable && !text.trim().is_empty() && text.chars().count() <= TERMS_MAX
+    validate_terms(text).is_ok()
 }
 
 pub fn is_valid_url(url: &str) -> bool {
-    url.len() <= URL_MAX && HttpUrl::parse(url).is_some_and(HttpUrl::is_plain)
+    validate_url(url).is_ok()
+}
+
+fn validate_terms(text: &str) -> Result<(), SettingError> {
+    if text.trim().is_empty() {
+        return Err(SettingError::TermsBlank);
+    }
+    let length = text.chars().count();
+    if length > TERMS_MAX {
+        return Err(SettingError::TermsTooLong(length));
+    }
+    for (line, part) in (1..).zip(text.split('\n')) {
+        if let Some(character) = part.chars().find(|c| c.is_control()) {
+            return Err(SettingError::TermsUnprintable { character, line });
+        }
+    }
+    Ok(())
+}
+
+fn validate_url(text: &str) -> Result<(), SettingError> {
+    let url = HttpUrl::parse(text).ok_or(SettingError::UrlSyntax)?;
+    if !url.is_plain() {
+        return Err(SettingError::UrlNotPlain);
+    }
+    if text.len() > URL_MAX {
+        return Err(SettingError::UrlTooLong(text.len()));
+    }
+    Ok(())
 }
 
 /// `None` until the leader has adopted the values of its file.
@@ -151,7 +210,10 @@ impl Rule for PublicSettingsSet {
 
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         ctx.by.ensure_operator()?;
-        self.settings.validate()?;
+        self.settings.validate().map_err(|error| Refusal::RepositoryInvalid {
+            field: error.key().into(),
+            reason: error.to_string(),
+        })?;
         match ctx.get(&PUBLIC_SETTINGS, &0)? {
             Some(old) => ctx.replace(&PUBLIC_SETTINGS, &0, &old, &self.settings)?,
             None => ctx.insert(&PUBLIC_SETTINGS, &0, &self.settings)?,
