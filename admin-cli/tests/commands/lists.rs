@@ -132,3 +132,14 @@ async fn a_search_for_people_goes_on_after_its_limit() {
     let rest: Value = serde_json::from_str(&rest.out).unwrap();
     assert_eq!(rest, json!({"contacts": [last], "partial": false}));
 }
+
+#[tokio::test]
+async fn the_messages_of_passed_checks_begin_in_one_column() {
+    let node = Node::start().await;
+    let report = crate::run_cli::run_on(&node, &["doctor"]).await.out;
+    let column = |check: &str| {
+        let line = report.lines().find(|line| line.starts_with(&format!("  ok        {check} ")));
+        line.and_then(|line| line.find(char::is_uppercase)).expect(&report)
+    };
+    assert_eq!(column("imports"), column("client-certificates"));
+}

@@ -11,7 +11,9 @@ use crate::{
 };
 use clap::{Args, Subcommand};
 use config::command_hint;
-use operations::{AcceptFinding, DoctorFinding, DoctorReport, FindingStatus, ReopenFinding, RunDoctor};
+use operations::{
+    AcceptFinding, DoctorCheck, DoctorFinding, DoctorReport, FindingStatus, ReopenFinding, RunDoctor,
+};
 use std::{collections::BTreeSet, fmt::Write, path::PathBuf};
 
 #[derive(Debug, Args)]
@@ -108,7 +110,8 @@ fn render(report: &DoctorReport) -> String {
 
 fn render_finding(finding: &DoctorFinding) -> String {
     if finding.status == FindingStatus::Ok {
-        return format!("  ok        {:15} {}\n", finding.id, finding.message);
+        let width = DoctorCheck::ALL.iter().map(|check| check.as_str().len()).max().unwrap_or_default();
+        return format!("  ok        {:width$} {}\n", finding.id, finding.message);
     }
 
     let mut lines = vec![finding.message.clone()];
