@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use std::{
     io::{self, BufRead, BufReader, Write},
     net::Ipv4Addr,
-    time::{SystemTime, UNIX_EPOCH},
+    time::{Instant, SystemTime, UNIX_EPOCH},
 };
 use tests::{
     admin_cli::{admin, admin_json},
@@ -96,10 +96,15 @@ fn a_scraper_at_a_distant_edge_is_found_and_blocked_and_a_new_rate_needs_no_rest
 
     let traffic = cluster.admin_json(VOTER, "cluster traffic");
     let scraper = scraper_in(&traffic);
+    let start = Instant::now();
     cluster.admin(VOTER, &format!("query-rule add {scraper} --block --reason scraper"));
     for node in [VOTER, EDGE] {
         cluster.wait_until("the scraper is blocked", |cluster| ask(cluster, node, 1) == "limited");
     }
+    println!(
+        "the block held everywhere {} ms after the command began, including the probes",
+        start.elapsed().as_millis()
+    );
     session.register("still-here.example");
 
     cluster.admin(VOTER, &format!("query-rule remove {scraper}"));
