@@ -16,12 +16,11 @@
       - { network: 198.51.100.0/24, options: [--block], reason: scraper }
 
     admin: "{{ ['namingo-admin', '--json'] + (['--dry-run'] if ansible_check_mode else []) }}"
-    ansible_pipelining: true
 
+  # `raw` starts no Python for each item, and so takes half the time of `command`. Keep `quote`, because it uses a shell.
   tasks:
     - name: Update registrars
-      ansible.builtin.command:
-        argv: "{{ admin + ['registrar', 'update', item.id, '--name', item.name, '--allow-from'] + item.networks }}"
+      ansible.builtin.raw: "{{ (admin + ['registrar', 'update', item.id, '--name', item.name, '--allow-from'] + item.networks) | map('quote') | join(' ') }}"
       loop: "{{ registrars }}"
       vars: { missing: not_found }
       <<: &staff_command
@@ -34,34 +33,29 @@
 
     # The generated EPP password is not shown. The registrar's owner sets one in the control panel.
     - name: Create the missing registrars
-      ansible.builtin.command:
-        argv: "{{ admin + ['registrar', 'create', item.id, '--name', item.name, '--allow-from'] + item.networks }}"
+      ansible.builtin.raw: "{{ (admin + ['registrar', 'create', item.id, '--name', item.name, '--allow-from'] + item.networks) | map('quote') | join(' ') }}"
       loop: "{{ result.results | selectattr('rc', 'eq', 1) | map(attribute='item') | list }}"
       no_log: true
       <<: *staff_command
 
     - name: Update users
-      ansible.builtin.command:
-        argv: "{{ admin + ['user', 'update', item.name, '--role', item.role] }}"
+      ansible.builtin.raw: "{{ (admin + ['user', 'update', item.name, '--role', item.role]) | map('quote') | join(' ') }}"
       loop: "{{ users }}"
       vars: { missing: person_unknown }
       <<: *staff_command
 
     - name: Invite the missing users
-      ansible.builtin.command:
-        argv: "{{ admin + ['user', 'invite', item.name, '--role', item.role] + item.options }}"
+      ansible.builtin.raw: "{{ (admin + ['user', 'invite', item.name, '--role', item.role] + item.options) | map('quote') | join(' ') }}"
       loop: "{{ result.results | selectattr('rc', 'eq', 1) | map(attribute='item') | list }}"
       no_log: true
       <<: *staff_command
 
     - name: Reserve names
-      ansible.builtin.command:
-        argv: "{{ admin + ['tld', 'reserve', item.tld, '--note', item.note] + item.labels }}"
+      ansible.builtin.raw: "{{ (admin + ['tld', 'reserve', item.tld, '--note', item.note] + item.labels) | map('quote') | join(' ') }}"
       loop: "{{ reservations }}"
       <<: *staff_command
 
     - name: Add query rules
-      ansible.builtin.command:
-        argv: "{{ admin + ['query-rule', 'add', item.network, '--reason', item.reason] + item.options }}"
+      ansible.builtin.raw: "{{ (admin + ['query-rule', 'add', item.network, '--reason', item.reason] + item.options) | map('quote') | join(' ') }}"
       loop: "{{ query_rules }}"
       <<: *staff_command
