@@ -4,12 +4,15 @@ use super::diff::pluralize;
 use crate::{Context, ShortNotice};
 use registry::{
     DomainName, RegistrarId, Timestamp,
-    billing::{Currency, PriceScope, Promotion, SUNRISE},
+    billing::{Buyer, Currency, PriceScope, PricedCommand, Promotion, STANDARD, SUNRISE},
     cluster::upgrade::unsafe_defaults,
     host,
-    tld::{self, AtExpiry, Policy, PriceComparison, early_rise},
+    tld::{self, AtExpiry, Policy, PriceComparison, Tld, early_rise},
 };
-use std::{cmp::Reverse, collections::BTreeSet};
+use std::{
+    cmp::Reverse,
+    collections::{BTreeMap, BTreeSet},
+};
 use storage::{Read, StorageError, View};
 
 /// The longest TTL of a new DS record in RFC 10026 section 4.1.
@@ -123,6 +126,69 @@ pub(crate) fn hidden_price_increases(
     }
 
     Ok(warnings)
+}
+
+/// Warns of classes that have names, but no price for a create in some currency. `growth` is how many names the change adds
+/// to each class.
+pub(crate) fn unsellable_names(
+    view: &View,
+    before: Option<&Tld>,
+    new: &Policy,
+    growth: &BTreeMap<Box<str>, i64>,
+    now: Timestamp,
+) -> Result<Vec<String>, StorageError> {
+    let old = before.map(|tld| &tld.policy);
+    let has_new_prices = old.is_none_or(|old| old.price != new.price || old.currencies != new.currencies);
+    let is_affected = |class: &&str| has_new_prices || growth.get(*class).is_some_and(|names| *names > 0);
+    let rows = old.into_iter().chain([new]).flat_map(|policy| &policy.price);
+    let classes: BTreeSet<&str> = rows.map(|row| &*row.class).filter(|class| *class != STANDARD).collect();
+
+    let mut gaps = Vec::new();
+    for class in classes.into_iter().filter(is_affected) {
+        let warnings = new.currencies.iter().filter_map(|currency| sale_gap(new, class, *currency, now));
+        gaps.extend(warnings.map(|warning| (class, warning)));
+    }
+    // The list can have millions of names, so it is read only if a price is missing.
+    if gaps.is_empty() {
+        return Ok(Vec::new());
+    }
+
+    let mut names = growth.clone();
+    if let Some(before) = before {
+        for item in tld::label_entries(view, before.id, String::new())? {
+            if let Some(class) = item?.1.class {
+                *names.entry(class).or_default() += 1;
+            }
+        }
+    }
+    let has_names = |class: &str| {
+        names.get(class).is_some_and(|count| *count > 0)
+            || new.patterns.iter().any(|pattern| pattern.class.as_deref() == Some(class))
+    };
+    Ok(gaps.into_iter().filter(|(class, _)| has_names(class)).map(|(_, warning)| warning).collect())
+}
+
+/// The warning if a class is not for sale in a currency now.
+fn sale_gap(policy: &Policy, class: &str, currency: Currency, now: Timestamp) -> Option<String> {
+    let buyer = Buyer::default();
+    let is_sold = |at: &Timestamp| {
+        policy.pricing(currency, &buyer, *at).total(class, PricedCommand::Create, 1).is_some()
+    };
+    if is_sold(&now) {
+        return None;
+    }
+    let starts = policy.price.iter().filter_map(|row| row.from).filter(|from| *from > now);
+    Some(match starts.filter(is_sold).min() {
+        Some(start) => {
+            let day = start.date();
+            format!(
+                "Names of the class {class} can't be registered in {currency} until its prices begin on {day}."
+            )
+        }
+        None => format!(
+            "Names of the class {class} can't be registered in {currency}: add its prices in {currency}."
+        ),
+    })
 }
 
 /// Warns of the times before and between the phases of a launch. The TLD is open then, which is easy to overlook.

@@ -97,6 +97,8 @@ pub(crate) struct ListDiff {
     freed: Sample,
     missed_drop_fee: Sample,
     registered: Sample,
+    /// How many names each price class gains, or loses.
+    pub class_growth: BTreeMap<Box<str>, i64>,
 }
 
 impl ListDiff {
@@ -120,6 +122,11 @@ impl ListDiff {
         [was, is]: [&ListEntry; 2],
     ) -> Result<(), StorageError> {
         self.add_rows(label, was, is);
+        for (entry, growth) in [(was, -1), (is, 1)] {
+            if let Some(class) = &entry.class {
+                *self.class_growth.entry(class.clone()).or_default() += growth;
+            }
+        }
         if was.kind.is_some() && is.kind.is_none() {
             self.freed.add(NAMED_MAX, || label.to_owned());
             if let Some(name) = release_warnings::name_with_missed_drop_fee(view, tld, label)? {

@@ -404,6 +404,7 @@ fn describe_policy(
         old.map(|old| change_warnings::hidden_price_increases(view, old, new, at))
             .transpose()?
             .unwrap_or_default(),
+        change_warnings::unsellable_names(view, before.as_ref(), new, &labels.class_growth, at)?,
         change_warnings::open_periods(new, at),
         change_warnings::unknown_phases(new, at),
         launch_timeline::warnings(old, new, at),
