@@ -28,6 +28,12 @@ pub fn refusal_message(texts: Texts, refusal: &Refusal) -> String {
     if let Refusal::AnnouncementInvalid { error } = refusal {
         return texts.t(crate::pages::notices::describe_error(*error).0);
     }
+    if let Refusal::TldInvalid { reason, .. } = refusal
+        && let Some(text) =
+            reason.strip_prefix("must ").and_then(|must| stored_texts::policy_error(texts, must))
+    {
+        return text;
+    }
     if let Refusal::ObjectCovered { name, .. } = refusal {
         return texts.t_args("object-covered", &[("name", unicode_name(name).into_owned().into())]);
     }
@@ -105,6 +111,7 @@ const VARIABLES: &[&str] = &[
     "handle",
     "host",
     "key_tag",
+    "label",
     "max",
     "min",
     "month",

@@ -129,6 +129,30 @@ pub fn price_label(texts: Texts, what: &str) -> String {
     parts.map(translate).collect::<Vec<_>>().join(", ")
 }
 
+/// Translates the errors of a policy that the forms for prices and registrars can cause. `must` is the stored text, without
+/// its first word.
+pub fn policy_error(texts: Texts, must: &str) -> Option<String> {
+    if let Some(rest) = must.strip_prefix("name registrars that are there: ") {
+        let handle = rest.strip_suffix(" is not")?;
+        return Some(texts.t_args("policy-registrar-unknown", &[("name", handle.into())]));
+    }
+
+    // `have one for renew in EUR, class gold, at 2026-01-01T00:00:00.000Z: names expire then`
+    let (price, _) = must.strip_prefix("have one for ")?.rsplit_once(": ")?;
+    let (command, rest) = price.split_once(" in ")?;
+    let (currency, rest) = rest.split_once(", class ")?;
+    let (class, at) = rest.rsplit_once(", at ").unwrap_or((rest, ""));
+    let date = Timestamp::parse(at).map(|at| texts.date(at));
+    let id = if date.is_some() { "policy-price-late" } else { "policy-price-missing" };
+    let args = [
+        ("price", texts.find(&format!("price-{command}"), &[])?.into()),
+        ("currency", currency.into()),
+        ("class", class.into()),
+        ("date", date.unwrap_or_default().into()),
+    ];
+    Some(texts.t_args(id, &args))
+}
+
 /// Formats the timestamps in a text of the journal.
 pub fn format_timestamps(ctx: &RequestContext, text: &str) -> String {
     const INSTANT: usize = "2026-01-01T00:00:00.000Z".len();

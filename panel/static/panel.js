@@ -65,6 +65,18 @@
     }, 120);
   });
 
+  // A list that selects what its form edits brings the stored values of its choice. What the user has typed stays.
+  document.addEventListener("change", async ({ target }) => {
+    if (!target.matches("select[data-reload]")) return;
+    const { form } = target;
+    const url = new URL(target.dataset.reload, location.href);
+    for (const list of form.querySelectorAll("select[data-reload]")) url.searchParams.set(list.name, list.value);
+    const inputs = [...form.querySelectorAll("input")];
+    const fresh = await swap(form.id, url).catch(() => false);
+    if (!fresh) return;
+    for (const input of inputs) if (input.value !== input.defaultValue) fresh.elements[input.name].value = input.value;
+  });
+
   // The search suggests from the second letter on. The arrow keys move the focus through its links.
   const search = document.getElementById("q");
   const closeSuggestions = () => {

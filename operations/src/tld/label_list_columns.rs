@@ -1,6 +1,6 @@
 //! The CSV columns of premium and reserved lists, and the labels in any list of names.
 
-use registry::types::idn::to_ascii;
+use registry::{DomainName, types::idn::to_ascii};
 use spreadsheet::{ColumnSpec, TableLayout};
 
 /// The first column of both lists.
@@ -20,6 +20,11 @@ pub fn reserved() -> TableLayout {
     let kind = ColumnSpec::required("kind").aliases(&["state", "status", "type"]);
     let note = ColumnSpec::optional("note").aliases(&["notes", "comment", "reason", "remark"]);
     layout([LABEL, kind, note]).last_takes_rest().sheet("reserved")
+}
+
+/// Whether the label and the TLD make a name directly below that TLD.
+pub(crate) fn is_label(label: &str, tld: &str) -> bool {
+    !label.contains('.') && DomainName::parse(&format!("{label}.{tld}")).is_ok()
 }
 
 /// The label that a list means by `nic`, `NIC.example.` or `bücher`. The result may still be invalid.

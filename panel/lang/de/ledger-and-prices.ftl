@@ -106,9 +106,9 @@ tax-outside = Im Land der Registry nicht steuerbar.
 
 ## Prices
 
-prices-lede = Pro Jahr bzw. pro Wiederherstellung, ohne Steuer.
+prices-lede = Ohne Steuer. Eine Registrierung umfasst das erste Jahr, jedes weitere kostet den Verlängerungspreis.
 prices-none = Es sind keine Preise festgelegt, Domains sind kostenlos.
-prices-hint = pro Jahr bzw. pro Wiederherstellung, ohne Steuer
+prices-hint = ohne Steuer; jedes Jahr nach dem ersten kostet den Verlängerungspreis
 price-class = Preisklasse
 price-standard = Standard
 price-create = Registrierung

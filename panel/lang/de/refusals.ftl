@@ -12,6 +12,7 @@ refusal-reserved = { $name } ist reserviert.
 refusal-blocked = { $name } ist blockiert.
 refusal-exists = { $object } existiert bereits.
 refusal-not-found = { $object } existiert nicht.
+refusal-label-syntax = „{ $label }“ ist in dieser TLD kein gültiges Label.
 refusal-period-out-of-range = Wählen Sie eine Laufzeit von { $min } bis { $max } Jahren.
 refusal-registrant-required = Diese TLD verlangt einen Inhaber.
 refusal-registrant-forbidden = Diese TLD speichert keine Inhaber. Entfernen Sie den Inhaber.

@@ -106,9 +106,9 @@ tax-outside = Not taxable in the registry’s country.
 
 ## Prices
 
-prices-lede = Per year or per restore, excluding tax.
+prices-lede = Excluding tax. A registration covers the first year, and each further year costs the renewal price.
 prices-none = No prices are set, so domains are free.
-prices-hint = per year or per restore, excluding tax
+prices-hint = excluding tax; each year after the first costs the renewal price
 price-class = Price class
 price-standard = standard
 price-create = Registration

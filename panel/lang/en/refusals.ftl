@@ -14,6 +14,7 @@ refusal-reserved = { $name } is reserved.
 refusal-blocked = { $name } is blocked.
 refusal-exists = { $object } already exists.
 refusal-not-found = { $object } doesn’t exist.
+refusal-label-syntax = “{ $label }” is not a valid label in this TLD.
 refusal-period-out-of-range = Choose a period of { $min } to { $max } years.
 refusal-registrant-required = This TLD requires a registrant.
 refusal-registrant-forbidden = This TLD doesn’t store registrants. Remove the registrant.

@@ -106,9 +106,9 @@ tax-outside = Non imposable dans le pays du registre.
 
 ## Prices
 
-prices-lede = Par an ou par restauration, hors taxes.
+prices-lede = Hors taxes. Un enregistrement couvre la première année ; chaque année suivante coûte le prix du renouvellement.
 prices-none = Aucun tarif n’est défini : les domaines sont gratuits.
-prices-hint = par an ou par restauration, hors taxes
+prices-hint = hors taxes ; chaque année après la première coûte le prix du renouvellement
 price-class = Classe tarifaire
 price-standard = standard
 price-create = Enregistrement

@@ -12,6 +12,7 @@ refusal-reserved = { $name } est réservé.
 refusal-blocked = { $name } est bloqué.
 refusal-exists = { $object } existe déjà.
 refusal-not-found = { $object } n’existe pas.
+refusal-label-syntax = « { $label } » n’est pas un libellé valide dans ce TLD.
 refusal-period-out-of-range = Choisissez une durée de { $min } à { $max } ans.
 refusal-registrant-required = Ce TLD exige un titulaire.
 refusal-registrant-forbidden = Ce TLD ne conserve pas de titulaires. Retirez le titulaire.

@@ -106,9 +106,9 @@ tax-outside = Niet belastbaar in het land van de registry.
 
 ## Prices
 
-prices-lede = Per jaar of per herstel, exclusief btw.
+prices-lede = Exclusief btw. Een registratie dekt het eerste jaar; elk volgend jaar kost de verlengingsprijs.
 prices-none = Er zijn geen prijzen ingesteld, dus domeinen zijn gratis.
-prices-hint = per jaar of per herstel, exclusief btw
+prices-hint = exclusief btw; elk jaar na het eerste kost de verlengingsprijs
 price-class = Prijsklasse
 price-standard = standaard
 price-create = Registratie

@@ -12,6 +12,7 @@ refusal-reserved = { $name } is gereserveerd.
 refusal-blocked = { $name } is geblokkeerd.
 refusal-exists = { $object } bestaat al.
 refusal-not-found = { $object } bestaat niet.
+refusal-label-syntax = ‘{ $label }’ is geen geldig label in deze TLD.
 refusal-period-out-of-range = Kies een periode van { $min } tot { $max } jaar.
 refusal-registrant-required = Deze TLD vereist een houder.
 refusal-registrant-forbidden = Deze TLD slaat geen houders op. Verwijder de houder.

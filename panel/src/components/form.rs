@@ -65,6 +65,8 @@ pub struct Field {
     suggestions: Vec<(String, String)>,
     /// The choice elsewhere in the form that the style sheet shows it for; empty: always.
     action: &'static str,
+    /// The page that has the form with the stored values of another option; empty: the options select no values.
+    reload_url: String,
 }
 
 impl Field {
@@ -92,6 +94,7 @@ impl Field {
             form: "",
             suggestions: Vec::new(),
             action: "",
+            reload_url: String::new(),
         }
     }
 
@@ -111,6 +114,12 @@ impl Field {
     #[must_use]
     pub fn only_for(self, action: &'static str) -> Field {
         Field { action, ..self }
+    }
+
+    /// For a list that selects what its form edits. The form needs an id, and `url` gets the choice as a parameter.
+    #[must_use]
+    pub fn reloads(self, url: String) -> Field {
+        Field { reload_url: url, ..self }
     }
 
     #[must_use]

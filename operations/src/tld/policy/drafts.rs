@@ -92,6 +92,6 @@ impl Mutation for ApplyDraft {
 }
 
 /// `checked_at` is the log index at which no domain of the TLD prevented the policy.
-pub(super) fn set_command(name: &DomainName, old: &Tld, policy: Policy, checked_at: u64) -> Box<PolicySet> {
+pub(crate) fn set_command(name: &DomainName, old: &Tld, policy: Policy, checked_at: u64) -> Box<PolicySet> {
     Box::new(PolicySet { tld: name.to_string(), revision: old.row, policy, checked_at: Some(checked_at) })
 }

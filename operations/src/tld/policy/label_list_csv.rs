@@ -3,7 +3,6 @@
 use super::stage_long_lists::DIAGNOSTICS_MAX;
 use crate::{FileDiagnostic, tld::label_list_columns};
 use registry::{
-    DomainName,
     billing::STANDARD,
     tld::{self, NOTE_MAX, ReservationType},
 };
@@ -78,8 +77,7 @@ impl LabelFile<'_> {
 
         let mut add = |row: &TableRow| {
             let label = label_list_columns::normalize_label(row.get("label"), self.tld);
-            let tld = self.tld;
-            if label.contains('.') || DomainName::parse(&format!("{label}.{tld}")).is_err() {
+            if !label_list_columns::is_label(&label, self.tld) {
                 return Err(LabelRowError::InvalidLabel(label));
             }
             let value = value(&label, row)?;

@@ -5,7 +5,7 @@ use crate::{
     i18n::group_digits,
     page_error::PageError,
     page_response::PageResult,
-    pages::domain::unicode,
+    pages::{domain::unicode, tld::price_rows},
     request_context::RequestContext,
     review::effect_cards::format_amounts,
 };
@@ -21,7 +21,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     let mut page = Page::new("prices", ctx.t("menu-prices")).subtitle(ctx.t("prices-lede"));
     let mut is_free = true;
     for (name, tld) in tld::all(&ctx.view)? {
-        if let Some(card) = price_card(&ctx, &name, &tld.policy)? {
+        if let Some(card) = price_card(&ctx, &name, &tld.policy, None)? {
             page = page.block(card);
             is_free = false;
         }
@@ -32,11 +32,12 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     Ok(page.into())
 }
 
-/// The price list of a TLD. `None`: the TLD has no prices.
+/// The price list of a TLD, or of its `draft`. `None`: the TLD has no prices.
 pub fn price_card(
     ctx: &RequestContext,
     tld_name: &DomainName,
     policy: &Policy,
+    draft: Option<u64>,
 ) -> Result<Option<Card>, PageError> {
     let buyer = match ctx.registrar() {
         None => None,
@@ -59,13 +60,15 @@ pub fn price_card(
         number("price-renew"),
         number("price-transfer").secondary(),
         number("price-restore").secondary(),
-        Column::new(ctx.t("price-when")).tertiary(),
+        Column::new(ctx.t("price-when")).secondary(),
     ];
 
+    let may_edit = crate::routes::can_open(ctx, "/zones/{zone}/prices");
     let row = |row: &PriceRow| {
-        let class = if *row.class == *STANDARD { ctx.t("price-standard") } else { row.class.to_string() };
-        let phase = row.phase.as_ref().map(|phase| Inline::Tag(Severity::Neutral, phase.to_string()));
-        let name = Line::from(Inline::Strong(class)).and(Inline::Muted(row.currency.to_string())).and(phase);
+        // A row that applies again after another one is listed with a start that it doesn't have.
+        let is_stored = || policy.price.iter().any(|stored| price_rows::is_twin(stored, row));
+        let link = if may_edit && is_stored() { change_link(ctx, tld_name, row, draft) } else { None };
+        let when = Line::from(validity(ctx, row)).and(link);
         // An empty cell could be read as free.
         let or_unchanged = |text: Option<String>, price: PriceOf| match text {
             None if is_inherited(&rows, row, price) => Cell::from(Inline::Muted(ctx.t("price-unchanged"))),
@@ -75,25 +78,63 @@ pub fn price_card(
             or_unchanged(price(row).map(|price| format_price(ctx, row.currency, price)), price)
         };
         vec![
-            Cell::from(name.and(scope_label(ctx, &row.whom))),
+            Cell::from(row_name(ctx, row)).sub(when.clone()),
             cell(|row| row.create.as_ref()),
             cell(|row| row.renew.as_ref()),
             or_unchanged(transfer_price(ctx, policy, row), |row| row.transfer.as_ref()),
             cell(|row| row.restore.as_ref()),
-            validity(ctx, row).into(),
+            when.into(),
         ]
     };
 
     let title = format!(".{}", unicode(tld_name));
     let table = Table::new(title.clone(), columns).with_rows(rows.iter().map(row));
     let mut card = Card::new(format!("prices-{tld_name}"), title).hint(ctx.t("prices-hint"));
-    if crate::routes::can_open(ctx, "/zones/{zone}/prices") {
-        let link =
-            |form: &str, id| Inline::link(format!("{}/{form}", crate::pages::tld::path(tld_name)), ctx.t(id));
-        card = card.footer(link("prices", "change-prices")).footer(link("promotion", "draft-add-promotion"));
+    if may_edit {
+        card = edit_links(ctx, tld_name, draft).into_iter().fold(card, Card::footer);
     }
     let tables = [table].into_iter().chain(promotions_table(ctx, policy, buyer.as_ref()));
     Ok(Some(tables.fold(card, Card::section)))
+}
+
+fn edit_links(ctx: &RequestContext, tld_name: &DomainName, draft: Option<u64>) -> Vec<Inline> {
+    let form = |parameters: &[(&str, &str)]| price_rows::form_url(tld_name, draft, parameters);
+    let mut links = vec![
+        Inline::link(form(&[]), ctx.t("change-prices")),
+        Inline::link(form(&[("add", "class")]), ctx.t("price-add-class")),
+        Inline::link(form(&[("add", "currency")]), ctx.t("price-add-currency")),
+    ];
+    // A draft's page has the link for its promotions, and names can only get a class that is in force.
+    if draft.is_none() {
+        let promotion = format!("{}/promotion", crate::pages::tld::path(tld_name));
+        links.push(Inline::link(promotion, ctx.t("draft-add-promotion")));
+        links.push(Inline::link(format!("/reserved?zone={tld_name}&kind=class"), ctx.t("premium-names")));
+    }
+    links
+}
+
+/// The class, the currency, the phase and the buyers of a row.
+pub fn row_name(ctx: &RequestContext, row: &PriceRow) -> Line {
+    let class = if *row.class == *STANDARD { ctx.t("price-standard") } else { row.class.to_string() };
+    let phase = row.phase.as_ref().map(|phase| Inline::Tag(Severity::Neutral, phase.to_string()));
+    let name = Line::from(Inline::Strong(class)).and(Inline::Muted(row.currency.to_string()));
+    name.and(phase).and(scope_label(ctx, &row.whom))
+}
+
+/// The link to the form that changes or withdraws a row. `None`: its prices have begun.
+pub fn change_link(
+    ctx: &RequestContext,
+    tld_name: &DomainName,
+    row: &PriceRow,
+    draft: Option<u64>,
+) -> Option<Inline> {
+    let start = row.from.filter(|from| *from > ctx.state_time())?.0.to_string();
+    let whom = price_rows::scope_value(&row.whom);
+    let mut parameters =
+        vec![("currency", row.currency.as_str()), ("class", &*row.class), ("whom", whom.as_str())];
+    parameters.extend(row.phase.as_deref().map(|phase| ("phase", phase)));
+    parameters.push(("scheduled", start.as_str()));
+    Some(Inline::link(price_rows::form_url(tld_name, draft, &parameters), ctx.t("price-change-scheduled")))
 }
 
 /// Selects one of a row's prices.
@@ -140,7 +181,7 @@ fn in_force(rows: Vec<&PriceRow>, now: Timestamp) -> Vec<PriceRow> {
         }
     }
 
-    shown.extend(later.into_iter().cloned());
+    shown.extend(price_rows::without_twins(later));
     shown.sort_by_key(|row| (key(row), row.from.filter(|from| *from > now)));
     shown
 }

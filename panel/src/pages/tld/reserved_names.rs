@@ -1,24 +1,32 @@
-//! Reserved and blocked names of the TLDs. Staff type or upload many, and one approval covers them.
+//! Reserved, blocked and premium names of the TLDs. Staff type or upload many, and one approval covers them.
 
+use super::{
+    premium_names::{PremiumList, PremiumName},
+    price_rows,
+};
 use crate::{
     components::{Cell, Column, Form, Inline, Line, List, Page, Table},
-    forms::{self, EncodingName, File, Optional, OrShow, Text, field_errors, form},
+    forms::{self, EncodingName, File, Optional, Options, OrShow, Text, field_errors, form},
     layout::object_page::ObjectPage,
     list_query::ListQuery,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     pages::domain::unicode,
     request_context::RequestContext,
-    review::preview::{self, Dialog},
+    review::{
+        effect_cards::format_amounts,
+        preview::{self, Dialog},
+    },
 };
 use operations::{
-    ListKind, Mutation, NameList, ReleaseLabels, ReservationKind, ReserveLabels,
+    ListKind, Mutation, NameList, ReleaseLabels, ReservationKind, ReserveLabels, SetPremiumClasses,
     label_list_columns::normalize_label,
 };
 use registry::{
     DomainName,
     auth::Permission,
-    tld::{self, LabelEntry, ReservationType},
+    billing::{Buyer, PricedCommand, STANDARD},
+    tld::{self, LIST_ENTRIES_MAX, LabelEntry, Policy, ReservationType},
     types::idn::{pasted_name, unicode_name},
 };
 use std::collections::BTreeSet;
@@ -31,12 +39,13 @@ const SCAN_MAX: usize = 50_000;
 const FILE_BYTES_MAX: usize = 1 << 20;
 
 form! {
-    struct ReservationForm(ctx, tlds: Vec<(String, String)>) {
+    struct ReservationForm(ctx, tlds: Options, classes: Options) {
         name: Text = "names" => rows(4).hint("reserved-names-hint"),
         file as "names-file": File = "reserved-file" => hint("reserved-file-hint"),
         encoding: Optional<EncodingName> = "file-encoding" => hint("file-encoding-hint"),
         zone: Text => select(tlds).or_query().hint("reserved-zone-hint"),
-        kind: Text => select_words("mark-{}", ["reserved", "blocked", "free-reserved", "free-blocked"]),
+        kind: Text => select_words("mark-{}", ["reserved", "blocked", "class", "free-reserved", "free-blocked", "free-class"]),
+        class: Text = "price-class" => only_if(classes.len() > 1).select(classes).hint("premium-class-hint"),
         note: Text => hint("reserved-note-hint"),
     }
 }
@@ -50,6 +59,27 @@ fn tld_options(ctx: &RequestContext) -> Result<Vec<(String, String)>, PageError>
         .iter()
         .map(|(name, _)| (name.to_string(), format!(".{}", unicode(name))))
         .collect())
+}
+
+/// No class, and the premium classes of all TLDs.
+fn class_options(ctx: &RequestContext) -> Result<Options, PageError> {
+    let tlds = tld::all(&ctx.view)?;
+    let classes: BTreeSet<&str> = tlds.iter().flat_map(|(_, tld)| price_rows::classes(&tld.policy)).collect();
+    let premium = classes.into_iter().filter(|class| *class != STANDARD);
+    let options = premium.map(|class| (class.to_owned(), class.to_owned()));
+    Ok([(String::new(), ctx.t("none"))].into_iter().chain(options).collect())
+}
+
+/// What the first year of a class costs now, in each currency in which it is for sale.
+fn class_price(ctx: &RequestContext, policy: &Policy, class: &str) -> String {
+    let buyer = Buyer::default();
+    let prices = policy.currencies.iter().filter_map(|currency| {
+        let price =
+            policy.pricing(*currency, &buyer, ctx.state_time()).total(class, PricedCommand::Create, 1)?;
+        Some((*currency, price.units))
+    });
+    let prices = Vec::from_iter(prices);
+    if prices.is_empty() { ctx.t("not-offered") } else { format_amounts(&prices) }
 }
 
 /// The names after the list's cursor, by TLD and label.
@@ -79,22 +109,33 @@ fn list(ctx: &RequestContext) -> Result<List, PageError> {
             name.contains(&text)
                 || unicode_name(name).contains(&text)
                 || entry.note.to_lowercase().contains(&text)
+                || entry.class.as_ref().is_some_and(|class| class.to_lowercase() == text)
         };
-        ["", kind_of(entry)].contains(&query.get("kind")) && has_text()
+        let is_premium_match = query.get("kind") == "class" && entry.class.is_some();
+        (is_premium_match || ["", kind_of(entry)].contains(&query.get("kind"))) && has_text()
     };
     let found = query.scan(entries(ctx, &query)?, SCAN_MAX, is_match, |(name, _)| name.clone())?;
 
     let columns = vec![
         Column::key(ctx.t("name")),
         Column::new(ctx.t("kind")),
+        Column::new(ctx.t("price-class")).secondary(),
         Column::new(ctx.t("note")).secondary(),
         Column::new(ctx.t("since-when")).tertiary(),
     ];
     let label = |kind: &str| ctx.t(&format!("mark-{kind}"));
+    let tlds = tld::all(&ctx.view)?;
+    let class_and_price = |name: &str, class: &str| {
+        let (_, zone) = name.split_once('.')?;
+        let (_, tld) = tlds.iter().find(|(known, _)| known.as_str() == zone)?;
+        Some(Line::from(class).and(Inline::Muted(class_price(ctx, &tld.policy, class))))
+    };
     let row = |(name, entry): &(String, LabelEntry)| {
+        let class = Line::from(entry.class.as_deref().and_then(|class| class_and_price(name, class)));
         vec![
-            Cell::from(Inline::Strong(unicode_name(name).into_owned())),
+            Cell::from(Inline::Strong(unicode_name(name).into_owned())).sub(class.clone()),
             label(kind_of(entry)).into(),
+            class.into(),
             Inline::Muted(entry.note.clone()).into(),
             ctx.texts.date(entry.since).into(),
         ]
@@ -116,7 +157,7 @@ pub fn page(ctx: &RequestContext) -> Result<Page, PageError> {
         return Ok(page);
     }
 
-    let form = Form::review(ctx, PATH, ReservationForm::fields(ctx, tld_options(ctx)?));
+    let form = Form::review(ctx, PATH, ReservationForm::fields(ctx, tld_options(ctx)?, class_options(ctx)?));
     let mut object = ObjectPage::new(ctx, page, PATH);
     object.primary_form("change", ctx.t("reserved-change"), String::new(), form);
     Ok(object.finish())
@@ -128,6 +169,7 @@ fn cli_command(input: &ReservationForm, tld: &str) -> String {
         "blocked" => format!("namingo-admin tld block {tld} --file FILE"),
         "free-blocked" => format!("namingo-admin tld unblock {tld} --file FILE"),
         "free-reserved" => format!("namingo-admin tld unreserve {tld} --file FILE"),
+        "class" | "free-class" => "namingo-admin tld apply FILE".to_owned(),
         _ => format!("namingo-admin tld reserve {tld} --file FILE"),
     }
 }
@@ -135,10 +177,6 @@ fn cli_command(input: &ReservationForm, tld: &str) -> String {
 fn read_names(ctx: &RequestContext, input: &ReservationForm) -> Result<NameList, Line> {
     let mut list = forms::pasted_names::parse(ctx, &input.name, ListKind::Candidates)?;
     if let Some(bytes) = &input.file {
-        if bytes.len() > FILE_BYTES_MAX {
-            let args = [("command", cli_command(input, &input.zone).into())];
-            return Err(field_errors::at("names-file", ctx.t_args("reserved-file-too-large", &args)));
-        }
         let uploaded = NameList::from_file(bytes, input.encoding, ListKind::Labels, None);
         let uploaded = uploaded.map_err(|error| forms::pasted_names::message(ctx, &error))?;
         list.names.extend(uploaded.names);
@@ -152,6 +190,7 @@ fn split(
     ctx: &RequestContext,
     names: &[String],
     input: &ReservationForm,
+    labels_max: usize,
 ) -> Result<(String, Vec<String>), Line> {
     let chosen = input.zone.as_str();
     let tld_of = |name: &String| {
@@ -162,7 +201,10 @@ fn split(
     let invalid = |message: String| field_errors::at("name", message);
     let tld = tlds.pop_first().ok_or_else(|| invalid(ctx.t("batch-empty")))?;
     if let Some(other) = tlds.pop_first() {
-        let args = [("one", format!(".{tld}").into()), ("other", format!(".{other}").into())];
+        let args = [
+            ("one", format!(".{}", unicode_name(&tld)).into()),
+            ("other", format!(".{}", unicode_name(&other)).into()),
+        ];
         return Err(invalid(ctx.t_args("reserved-several-tlds", &args)));
     }
     if DomainName::parse(&tld).is_err() {
@@ -170,10 +212,10 @@ fn split(
     }
 
     let labels: BTreeSet<String> = names.iter().map(|name| normalize_label(name, &tld)).collect();
-    if labels.len() > ReserveLabels::LABELS_MAX {
+    if labels.len() > labels_max {
         let args = [
             ("n", labels.len().into()),
-            ("most", ReserveLabels::LABELS_MAX.into()),
+            ("most", labels_max.into()),
             ("command", cli_command(input, &tld).into()),
         ];
         return Err(invalid(ctx.t_args("reserved-too-many", &args)));
@@ -209,11 +251,80 @@ fn other_kind_error(
     Ok(None)
 }
 
+/// Moves the tables that have a column for the class out of the form. The type "reserved" is preselected, so with such a table
+/// or a chosen class it means "premium".
+fn take_premium_tables(ctx: &RequestContext, input: &mut ReservationForm) -> Result<PremiumList, Line> {
+    let mut list = PremiumList::default();
+    if !["reserved", "class"].contains(&input.kind.as_str()) {
+        return Ok(list);
+    }
+    if list.add_table(ctx, input.name.as_bytes(), None)? {
+        input.name.clear();
+    }
+    if let Some(bytes) = &input.file
+        && list.add_table(ctx, bytes, input.encoding)?
+    {
+        input.file = None;
+    }
+    if !list.names.is_empty() || !input.class.is_empty() {
+        input.kind = "class".into();
+    }
+    Ok(list)
+}
+
+/// `list` has the names that came with their class. The others get that of the form.
+async fn change_classes(
+    ctx: &RequestContext,
+    input: ReservationForm,
+    mut list: PremiumList,
+    form: Page,
+) -> PageResult {
+    let class = if input.kind == "class" { input.class.as_str() } else { STANDARD };
+    let plain = read_names(ctx, &input).or_show(&form)?;
+    list.names.extend(plain.names.into_iter().map(|name| PremiumName { name, class: class.into() }));
+    list.notices.extend(plain.notices);
+
+    let names = Vec::from_iter(list.names.iter().map(|it| it.name.clone()));
+    let (zone, labels) = split(ctx, &names, &input, LIST_ENTRIES_MAX).or_show(&form)?;
+    let found = tld::all(&ctx.view)?.into_iter().find(|(name, _)| name.as_str() == zone);
+    let Some((_, found)) = found else {
+        let args = [("object", format!(".{}", unicode_name(&zone)).into())];
+        return Err(form.error_at("name", ctx.t_args("refusal-not-found", &args)));
+    };
+    let classes = list.classes(ctx, &zone, &found.policy).or_show(&form)?;
+
+    let dialog = dialog(ctx, &zone, &labels, &input.kind);
+    let request = SetPremiumClasses { tld: zone, classes, reason: input.note };
+    let prepared = request.prepare(&ctx.operation_context()?).await;
+    Ok(match preview::build(ctx, prepared, dialog).await? {
+        Ok(review) => forms::pasted_names::with_notices(review, &list.notices).into(),
+        Err(alert) => PageResponse::InvalidForm(Box::new(form.alert(alert))),
+    })
+}
+
+/// `word` is the chosen type.
+fn dialog(ctx: &RequestContext, zone: &str, labels: &[String], word: &str) -> Dialog {
+    let object = match labels {
+        [label] => unicode_name(&format!("{label}.{zone}")).into_owned(),
+        all => ctx.t_args("batch-names", &[("n", all.len().into())]),
+    };
+    Dialog::new(format!("{object}: {}", ctx.t(&format!("mark-{word}"))), ctx.t("save"), PATH)
+}
+
 pub async fn change(ctx: RequestContext) -> PageResult {
     let form = page(&ctx)?;
-    let input = ReservationForm::parse(&ctx).or_show(&form)?;
-    let read =
-        read_names(&ctx, &input).and_then(|list| Ok((split(&ctx, &list.names, &input)?, list.notices)));
+    let mut input = ReservationForm::parse(&ctx).or_show(&form)?;
+    if input.file.as_ref().is_some_and(|bytes| bytes.len() > FILE_BYTES_MAX) {
+        let args = [("command", cli_command(&input, &input.zone).into())];
+        return Err(form.error_at("names-file", ctx.t_args("reserved-file-too-large", &args)));
+    }
+    let premium = take_premium_tables(&ctx, &mut input).or_show(&form)?;
+    if ["class", "free-class"].contains(&input.kind.as_str()) {
+        return Box::pin(change_classes(&ctx, input, premium, form)).await;
+    }
+
+    let read = read_names(&ctx, &input)
+        .and_then(|list| Ok((split(&ctx, &list.names, &input, ReserveLabels::LABELS_MAX)?, list.notices)));
     let ((name, labels), notices) = match read {
         Ok(read) => read,
         Err(error) => return Ok(PageResponse::form_error(form, error)),
@@ -231,10 +342,7 @@ pub async fn change(ctx: RequestContext) -> PageResult {
         "blocked" => ReservationKind::Blocked,
         _ => return Err(PageError::NotFound),
     };
-    let object = match labels.as_slice() {
-        [label] => unicode_name(&format!("{label}.{name}")).into_owned(),
-        all => ctx.t_args("batch-names", &[("n", all.len().into())]),
-    };
+    let dialog = dialog(&ctx, &name, &labels, &word);
 
     let context = ctx.operation_context()?;
     let mut prepared = match word.starts_with("free-") {
@@ -245,7 +353,6 @@ pub async fn change(ctx: RequestContext) -> PageResult {
         prepared.reason = note;
     }
 
-    let dialog = Dialog::new(format!("{object}: {}", ctx.t(&format!("mark-{word}"))), ctx.t("save"), PATH);
     Ok(match preview::build(&ctx, prepared, dialog).await? {
         Ok(review) => forms::pasted_names::with_notices(review, &notices).into(),
         Err(alert) => PageResponse::InvalidForm(Box::new(form.alert(alert))),

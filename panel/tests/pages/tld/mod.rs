@@ -6,3 +6,4 @@ mod lists;
 mod long_reserved_lists;
 mod new_tld;
 mod policy_drafts;
+mod prices;

@@ -3,27 +3,52 @@
 use super::{merge, path};
 use crate::{
     components::{Alert, Field, FieldKind, Form, Page, Severity},
+    field_changes::field_label,
     forms::{Optional, Text, form},
     page_error::PageError,
     page_response::{PageResponse, PageResult},
+    pages::domain::unicode,
     request_context::RequestContext,
     review::preview,
+    stored_texts,
 };
 use operations::{ApplyDraft, Mutation, ReplacePolicy, SaveDraft};
 use registry::{
     DomainName, Outcome, Reply as RegistryReply,
-    tld::{self, DraftKey, KEYS, Policy, PolicyDraft},
+    tld::{self, DraftKey, KEYS, Policy, PolicyDraft, PolicyError},
 };
 
 /// Errors that a page lists at a time.
 pub const ERRORS_MAX: usize = 8;
+
+/// What is wrong with a draft's values.
+pub struct DraftError {
+    /// In English, as for a policy file.
+    message: String,
+    /// `None`: a value can't be read.
+    cause: Option<PolicyError>,
+}
+
+impl DraftError {
+    pub fn text(&self, ctx: &RequestContext) -> String {
+        let Some(cause) = &self.cause else { return self.message.clone() };
+        stored_texts::policy_error(ctx.texts, &cause.must).unwrap_or_else(|| {
+            let id = if cause.key == cause.conflicts_with { "draft-invalid" } else { "draft-contradicts" };
+            let args = [
+                ("setting", field_label(ctx, cause.key).into()),
+                ("other", field_label(ctx, cause.conflicts_with).into()),
+            ];
+            format!("{} ({})", ctx.t_args(id, &args), self.message)
+        })
+    }
+}
 
 /// A TLD's policy with other values for some keys, or the errors in them.
 pub fn with_overrides(
     tld_name: &str,
     policy: &Policy,
     overrides: impl Fn(&str) -> Option<String>,
-) -> Result<Policy, Vec<String>> {
+) -> Result<Policy, Vec<DraftError>> {
     let (policy, errors) = read_overrides(tld_name, policy, overrides);
     if errors.is_empty() { Ok(policy) } else { Err(errors) }
 }
@@ -33,17 +58,20 @@ fn read_overrides(
     tld_name: &str,
     policy: &Policy,
     overrides: impl Fn(&str) -> Option<String>,
-) -> (Policy, Vec<String>) {
+) -> (Policy, Vec<DraftError>) {
     let mut file = format!("zone = \"{tld_name}\"\n");
     for (key, value) in policy.pairs() {
         file.push_str(&format!("{key} = {}\n", overrides(key).unwrap_or(value)));
     }
     let mut read = operations::read_policy(&file);
     read.policy.keep_table_versions(policy);
-    (
-        read.policy,
-        read.diagnostics.into_iter().take(ERRORS_MAX).map(|diagnostic| diagnostic.message).collect(),
-    )
+
+    let causes = read.policy.errors();
+    let errors = read.diagnostics.into_iter().take(ERRORS_MAX).map(|diagnostic| DraftError {
+        cause: causes.iter().find(|cause| diagnostic.message.ends_with(&cause.must)).cloned(),
+        message: diagnostic.message,
+    });
+    (read.policy, errors.collect())
 }
 
 fn text_of(policy: &Policy, key: &str) -> Option<String> {
@@ -95,7 +123,7 @@ impl DraftTld {
     }
 
     /// The policy with a draft's values.
-    pub fn merge(&self, keys: &[DraftKey]) -> Result<Policy, Vec<String>> {
+    pub fn merge(&self, keys: &[DraftKey]) -> Result<Policy, Vec<DraftError>> {
         with_overrides(self.name.as_str(), &self.policy, |key| value_of(keys, key))
     }
 
@@ -157,6 +185,10 @@ impl DraftEditor {
             .map_or_else(|| crate::pages::tld::path(&self.tld.name), |(number, _)| path(*number))
     }
 
+    pub fn number(&self) -> Option<u64> {
+        self.draft.as_ref().map(|(number, _)| *number)
+    }
+
     pub fn is_renamed(&self) -> bool {
         self.draft.as_ref().is_some_and(|(_, draft)| draft.title != self.sent.title)
     }
@@ -172,9 +204,9 @@ impl DraftEditor {
     /// That form, on a page below the TLD's. `title` is the id of a text.
     pub fn page(&self, ctx: &RequestContext, word: &str, title: &str, fields: Vec<Field>) -> Page {
         let tld_path = self.back();
-        Page::new("zones", ctx.t_args(title, &[("zone", self.tld.name.to_string().into())]))
+        Page::new("zones", ctx.t_args(title, &[("zone", unicode(&self.tld.name).into())]))
             .breadcrumb("/zones", ctx.t("menu-zones"))
-            .breadcrumb(&tld_path, format!(".{}", self.tld.name))
+            .breadcrumb(&tld_path, format!(".{}", unicode(&self.tld.name)))
             .form(self.form(ctx, word, fields).back(ctx, tld_path))
     }
 

@@ -108,7 +108,8 @@ pub async fn save(mut ctx: RequestContext) -> PageResult {
 
     // Errors such as an overlap are shown here, where they can be corrected.
     if let Err(errors) = with_overrides(base.tld.name.as_str(), &policy, |_| None) {
-        return Ok(PageResponse::form_error(page, errors.join("; ")));
+        let texts = Vec::from_iter(errors.iter().map(|error| error.text(&ctx)));
+        return Ok(PageResponse::form_error(page, texts.join("; ")));
     }
     base.save(&ctx, &policy, page).await
 }

@@ -1,7 +1,8 @@
 //! Joins two users' changes of one policy key, if they have changed different fields or rows of it.
 
+use crate::pages::tld::price_rows::{is_same_list, is_twin, set_price, without_twins};
 use registry::{
-    billing::{LaunchPhase, PriceRow},
+    billing::{LaunchPhase, Price, PriceRow, PricedCommand},
     tld::{DnsPolicy, Policy},
 };
 use std::collections::BTreeMap;
@@ -23,7 +24,7 @@ pub fn key(key: &str, was: &Policy, ours: &Policy, theirs: &Policy) -> Option<Po
             field(&mut merged.notice_days.renew, &was.notice_days.renew, &ours.notice_days.renew)?;
         }
         "dns" => dns(&mut merged.dns, &was.dns, &ours.dns)?,
-        "price" => added_rows(&mut merged.price, &was.price, &ours.price, is_same_price)?,
+        "price" => prices(&mut merged.price, &was.price, &ours.price)?,
         "promotion" => {
             added_rows(&mut merged.promotion, &was.promotion, &ours.promotion, |a, b| a.name == b.name)?;
         }
@@ -53,7 +54,7 @@ fn dns(theirs: &mut DnsPolicy, was: &DnsPolicy, ours: &DnsPolicy) -> Option<()> 
     field(records, &was.records, &ours.records)
 }
 
-/// The forms only add rows. Any other change is an edit of the whole list.
+/// The form only adds rows. Any other change is an edit of the whole list.
 fn added_rows<T: Clone + PartialEq>(
     theirs: &mut Vec<T>,
     was: &[T],
@@ -72,12 +73,55 @@ fn added_rows<T: Clone + PartialEq>(
     Some(())
 }
 
-/// Whether two rows price the same command for the same buyers. Their dates don't matter: the later one ends the other.
-fn is_same_price(a: &PriceRow, b: &PriceRow) -> bool {
-    let commands =
-        [(&a.create, &b.create), (&a.renew, &b.renew), (&a.transfer, &b.transfer), (&a.restore, &b.restore)];
-    (a.currency, &a.class, &a.whom, &a.phase) == (b.currency, &b.class, &b.whom, &b.phase)
-        && commands.iter().any(|(a, b)| a.is_some() && b.is_some())
+/// One price that differs between two lists.
+struct PriceEdit {
+    row: PriceRow,
+    command: PricedCommand,
+    /// `None`: it is removed.
+    price: Option<Price>,
+}
+
+impl PriceEdit {
+    /// Whether both price the same command for the same buyers. Their dates don't matter: the later one ends the other.
+    fn overlaps(&self, other: &PriceEdit) -> bool {
+        self.command == other.command && is_same_list(&self.row, &other.row)
+    }
+
+    fn is_same(&self, other: &PriceEdit) -> bool {
+        self.command == other.command && self.price == other.price && is_twin(&self.row, &other.row)
+    }
+}
+
+fn price_edits(old: &[PriceRow], new: &[PriceRow]) -> Vec<PriceEdit> {
+    let mut edits = Vec::new();
+    for row in without_twins(old.iter().chain(new)) {
+        for command in PricedCommand::ALL {
+            let [before, after] = [old, new].map(|rows| {
+                let mut twins = rows.iter().rev().filter(|other| is_twin(other, &row));
+                twins.find_map(|twin| twin.price(command)).cloned()
+            });
+            if before != after {
+                edits.push(PriceEdit { row: row.clone(), command, price: after });
+            }
+        }
+    }
+    edits
+}
+
+fn prices(theirs: &mut Vec<PriceRow>, was: &[PriceRow], ours: &[PriceRow]) -> Option<()> {
+    let their_edits = price_edits(was, theirs);
+    let our_edits = price_edits(was, ours);
+    // We have only reordered the rows, which the edits can't express.
+    if our_edits.is_empty() {
+        return None;
+    }
+    for edit in our_edits.iter().filter(|edit| !their_edits.iter().any(|other| edit.is_same(other))) {
+        if their_edits.iter().any(|other| edit.overlaps(other)) {
+            return None;
+        }
+        set_price(theirs, &edit.row, edit.command, edit.price.clone());
+    }
+    Some(())
 }
 
 /// `None`: two phases have one name, so they can't be told apart.

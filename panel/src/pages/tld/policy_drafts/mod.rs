@@ -11,6 +11,7 @@ mod phase_form;
 mod policy_form;
 mod price_form;
 pub(crate) mod promotion_form;
+mod scheduled_price_form;
 
 pub use launch_form::{form as launch_form, save as save_launch};
 pub use phase_form::{add_phase, phase_form};
@@ -95,7 +96,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         let tld = DraftTld::find(&ctx, &draft.tld, &draft.keys)?;
         Ok::<_, PageError>(vec![
             Cell::from(Inline::object_link(path(*number), draft.title.as_str())),
-            format!(".{}", draft.tld).into(),
+            format!(".{}", unicode(&tld.name)).into(),
             draft_status(&ctx, draft, &tld)?.to_inline(&ctx).into(),
             draft.editor.as_str().into(),
             ctx.texts.date_time(draft.changed).into(),
@@ -127,7 +128,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         if is_new {
             return page.subtitle(ctx.t_args("tld-create-title", &[("name", unicode(name).into())]));
         }
-        page.breadcrumb(pages::tld::path(name), format!(".{name}"))
+        page.breadcrumb(pages::tld::path(name), format!(".{}", unicode(name)))
     };
     let plain = || about(Page::new("drafts", draft.title.clone()));
     let end = |page: Page| with_discard_form(&ctx, number, with_edit_buttons(&ctx, page, name, number));
@@ -136,7 +137,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let policy = match tld.merge(&keys) {
         Ok(policy) => policy,
         Err(errors) => {
-            let alerts = errors.into_iter().map(|message| Alert::new(Severity::Error, message));
+            let alerts = errors.into_iter().map(|error| Alert::new(Severity::Error, error.text(&ctx)));
             return Ok(end(alerts.fold(plain(), Page::block)).into());
         }
     };

@@ -196,7 +196,7 @@ pub async fn save(mut ctx: RequestContext) -> PageResult {
     match with_overrides(base.tld.name.as_str(), &base.policy, |key| submitted(&ctx.form, &form, key)) {
         Ok(policy) => base.save(&ctx, &policy, page).await,
         Err(errors) => {
-            let alerts = errors.into_iter().rev().map(|message| Alert::new(Severity::Error, message));
+            let alerts = errors.into_iter().rev().map(|error| Alert::new(Severity::Error, error.text(&ctx)));
             Ok(PageResponse::InvalidForm(Box::new(alerts.fold(page, Page::alert))))
         }
     }

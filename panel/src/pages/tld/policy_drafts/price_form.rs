@@ -1,55 +1,81 @@
-//! The form for new prices. It adds a row with its own start date to the TLD's price list.
+//! The form for new prices, also those of a new class or currency. They get a row with their start date in the TLD's price
+//! list, unless it has one for that date.
 
-use super::editor::DraftEditor;
+use super::{editor::DraftEditor, scheduled_price_form::Scheduled};
 use crate::{
-    components::{Field, FieldKind, Line, Page},
+    components::{Field, FieldKind, Form, Line, Page},
     forms::{
-        self, Amount, CurrencyCode, Date, Optional, OrShow, Text, edit::ShownValues, field_errors, form,
+        self, Amount, CurrencyCode, Date, FieldBuilder, Optional, Options, OrShow, Text, edit::ShownValues,
+        field_errors, form,
     },
     page_error::PageError,
     page_response::PageResult,
+    pages::{
+        billing::prices,
+        domain::unicode,
+        tld::price_rows::{self, parse_scope},
+    },
     request_context::RequestContext,
 };
 use registry::{
     DAY_MS, Timestamp,
     billing::{Buyer, Currency, Money, Price, PriceRow, PriceScope, PricedCommand, STANDARD},
+    registrar,
+    tld::Policy,
 };
+use std::collections::BTreeSet;
 
-const GROUP_PREFIX: &str = "group:";
+/// The parameter that names the field in which the user types something new: `class` or `currency`.
+const ADD: &str = "add";
 
 form! {
-    struct RowForm(ctx, currencies: &[Currency], classes: &str, earliest: Timestamp, notice: &str) {
-        currency: CurrencyCode => or_query()
-            .or(currencies.first().map(ToString::to_string).unwrap_or_default())
-            .with(|field| offer_currencies(ctx, field, currencies)),
-        class: Text = "price-class" => or_query().or(STANDARD).required()
-            .hint_text(ctx.t_args("price-classes", &[("all", classes.into())])),
-        from: Date = "price-from" => or_query().or(earliest.date()).required()
-            .hint_text(notice.to_owned()),
-        whom: Text = "price-whom" => or_query().hint("price-whom-hint"),
+    struct RowForm(ctx, base: &DraftEditor, scopes: Options) {
+        currency: CurrencyCode => or(chosen_currency(ctx, base).map(|it| it.to_string()).unwrap_or_default())
+            .with(|field| offer(ctx, base, field, same_texts(&base.policy.currencies), "currency-hint")),
+        class: Text = "price-class" => value(class_name(ctx, base))
+            .with(|field| offer(ctx, base, field, same_texts(price_rows::classes(&base.policy)), "price-class-hint")),
+        whom: Text = "price-whom" => initial_query().with(|field| select(ctx, base, field, scopes)),
+        from: Date = "price-from" => or_query().or(earliest_start(ctx, base).date()).required()
+            .hint_text(notice_hint(ctx, base)),
+        add: Text => hidden(chosen(ctx, ADD)).only_if(!chosen(ctx, ADD).is_empty()),
     }
 }
 
-/// The first currency of a TLD is typed.
-fn offer_currencies(ctx: &RequestContext, field: Field, all: &[Currency]) -> Field {
-    if all.is_empty() {
-        return field.hint(ctx.t("currency-hint")).required();
+fn same_texts(values: impl IntoIterator<Item: ToString>) -> Options {
+    values.into_iter().map(|value| (value.to_string(), value.to_string())).collect()
+}
+
+/// Offers what the TLD has. Something new is typed, with the text `hint` below it.
+fn offer(ctx: &RequestContext, base: &DraftEditor, field: Field, options: Options, hint: &str) -> Field {
+    if chosen(ctx, ADD) == field.name || options.iter().all(|(value, _)| *value != field.value) {
+        return field.hint(ctx.t(hint)).required();
     }
-    field.kind(FieldKind::Select(all.iter().map(|code| (code.to_string(), code.to_string())).collect()))
+    select(ctx, base, field, options)
+}
+
+/// Each choice has its own prices. A new price list has none yet.
+fn select(ctx: &RequestContext, base: &DraftEditor, field: Field, options: Options) -> Field {
+    let field = field.kind(FieldKind::Select(options));
+    if !chosen(ctx, ADD).is_empty() || !base.policy.is_priced() {
+        return field;
+    }
+    field.reloads(price_rows::form_url(&base.tld.name, base.number(), &[]))
 }
 
 /// What the form says, or else the link that opened it.
-fn chosen<'c>(ctx: &'c RequestContext, name: &str) -> &'c str {
+pub(super) fn chosen<'c>(ctx: &'c RequestContext, name: &str) -> &'c str {
     if ctx.form.has(name) { ctx.form.get(name) } else { ctx.query.get(name) }
 }
 
-/// Who pays the price: everybody, a group of registrars, or one registrar.
-fn parse_scope(text: &str) -> PriceScope {
-    match text.strip_prefix(GROUP_PREFIX) {
-        _ if text.is_empty() => PriceScope::Everybody,
-        Some(group) => PriceScope::Group(group.trim().into()),
-        None => PriceScope::Registrar(text.into()),
+/// Everybody, the groups of registrars, each registrar, and whoever else has prices.
+fn scopes(ctx: &RequestContext, base: &DraftEditor) -> Result<BTreeSet<PriceScope>, PageError> {
+    let mut all = BTreeSet::from([PriceScope::Everybody]);
+    all.extend(base.policy.price.iter().map(|row| row.whom.clone()));
+    for (_, found) in registrar::all(&ctx.view)? {
+        all.extend(found.billing.group.map(|group| PriceScope::Group(group.into())));
+        all.insert(PriceScope::Registrar(found.handle.into()));
     }
+    Ok(all)
 }
 
 fn buyer(scope: &PriceScope) -> Buyer {
@@ -62,20 +88,27 @@ fn buyer(scope: &PriceScope) -> Buyer {
 
 /// The prices that apply at an instant, in the order of [`PricedCommand::ALL`].
 fn prices_at(
-    base: &DraftEditor,
+    policy: &Policy,
     currency: Currency,
     class: &str,
     scope: &PriceScope,
     at: Timestamp,
 ) -> [Option<Money>; 4] {
     let buyer = buyer(scope);
-    let pricing = base.policy.pricing(currency, &buyer, at);
+    let pricing = policy.pricing(currency, &buyer, at);
     PricedCommand::ALL.map(|column| pricing.total(class, column, 1))
 }
 
-/// The first day on which any price may rise. The first prices of a TLD begin today, because its domains may expire today.
+/// Whether the chosen class has no prices in force or scheduled in the chosen currency.
+fn is_first_price(ctx: &RequestContext, base: &DraftEditor) -> bool {
+    let currency = chosen_currency(ctx, base);
+    let class = class_name(ctx, base);
+    !base.tld.policy.price.iter().any(|row| Some(row.currency) == currency && *row.class == *class)
+}
+
+/// The first day on which any price may rise. First prices begin today, because names can't be sold or renewed without them.
 fn earliest_start(ctx: &RequestContext, base: &DraftEditor) -> Timestamp {
-    if !base.tld.policy.is_priced() {
+    if is_first_price(ctx, base) {
         return Timestamp(ctx.state_time().0.div_euclid(DAY_MS) * DAY_MS);
     }
     let days = base.tld.policy.notice_days;
@@ -88,8 +121,8 @@ fn day_after_notice(ctx: &RequestContext, days: u16) -> Timestamp {
 }
 
 /// The notice periods in force apply, even if the draft changes them.
-fn notice_hint(ctx: &RequestContext, base: &DraftEditor) -> String {
-    if !base.tld.policy.is_priced() {
+pub(super) fn notice_hint(ctx: &RequestContext, base: &DraftEditor) -> String {
+    if is_first_price(ctx, base) {
         return ctx.t("price-from-first-hint");
     }
     let days = base.tld.policy.notice_days;
@@ -98,7 +131,8 @@ fn notice_hint(ctx: &RequestContext, base: &DraftEditor) -> String {
 }
 
 fn chosen_currency(ctx: &RequestContext, base: &DraftEditor) -> Option<Currency> {
-    Currency::parse(&chosen(ctx, "currency").to_uppercase()).or(base.policy.currencies.first().copied())
+    let first = base.policy.currencies.first().copied().filter(|_| chosen(ctx, ADD) != "currency");
+    Currency::parse(&chosen(ctx, "currency").to_uppercase()).or(first)
 }
 
 fn chosen_day(ctx: &RequestContext, base: &DraftEditor) -> Timestamp {
@@ -108,60 +142,90 @@ fn chosen_day(ctx: &RequestContext, base: &DraftEditor) -> Timestamp {
 /// The form's price list, and then its day.
 fn selection(ctx: &RequestContext, base: &DraftEditor) -> Vec<String> {
     let currency = chosen_currency(ctx, base).map(|it| it.to_string()).unwrap_or_default();
-    vec![format!("{currency} {} {}", class_name(ctx), chosen(ctx, "whom")), chosen_day(ctx, base).to_string()]
+    vec![
+        format!("{currency} {} {}", class_name(ctx, base), chosen(ctx, "whom")),
+        chosen_day(ctx, base).to_string(),
+    ]
+}
+
+/// The field of one price, without a value.
+pub(super) fn price_field(ctx: &RequestContext, command: PricedCommand) -> FieldBuilder<'_> {
+    let (label, hint) = match command {
+        PricedCommand::Create => ("price-create", "price-create-hint"),
+        PricedCommand::Renew => ("price-renew", "price-year-hint"),
+        PricedCommand::Transfer => ("price-transfer", "price-year-hint"),
+        PricedCommand::Restore => ("price-restore", "price-restore-hint"),
+    };
+    forms::field::<Amount>(ctx, command.as_str(), label).hint(hint)
+}
+
+/// `None`: the field is empty.
+pub(super) fn read_price(ctx: &RequestContext, command: PricedCommand) -> Result<Option<i64>, Line> {
+    let units = forms::read::<Optional<Amount>>(ctx, command.as_str(), "", None)?.map(|money| money.units);
+    if units.is_some_and(|units| !(0..=Money::MAX).contains(&units)) {
+        return Err(field_errors::at(command.as_str(), ctx.t("amount-unreadable")));
+    }
+    Ok(units)
 }
 
 /// The prices that apply to the form's currency, class, buyer and day.
 fn price_fields(ctx: &RequestContext, base: &DraftEditor) -> Vec<Field> {
     let day = chosen_day(ctx, base).max(ctx.state_time());
+    let scope = parse_scope(chosen(ctx, "whom"));
     let prices = chosen_currency(ctx, base)
-        .map(|currency| prices_at(base, currency, class_name(ctx), &parse_scope(chosen(ctx, "whom")), day));
+        .map(|currency| prices_at(&base.policy, currency, class_name(ctx, base), &scope, day));
 
     let fields = PricedCommand::ALL.into_iter().zip(prices.unwrap_or_default()).map(|(column, price)| {
-        let word = column.as_str();
         let text = price.map(|money| money.currency.format_amount(money.units)).unwrap_or_default();
-        forms::field::<Amount>(ctx, word, &format!("price-{word}"))
-            .value(text)
-            .hint(if column == PricedCommand::Restore { "price-restore-hint" } else { "price-year-hint" })
-            .build()
+        price_field(ctx, column).value(text).build()
     });
     fields.collect()
 }
 
-fn page(ctx: &RequestContext, base: &DraftEditor) -> Page {
-    let mut classes: Vec<String> = base.policy.price.iter().map(|row| row.class.to_string()).collect();
-    classes.push(STANDARD.into());
-    classes.sort_unstable();
-    classes.dedup();
-
-    let notice = notice_hint(ctx, base);
-    let mut fields = RowForm::fields(
-        ctx,
-        &base.policy.currencies,
-        &classes.join(", "),
-        earliest_start(ctx, base),
-        &notice,
-    );
-    fields.extend(forms::edit::selected_fields(ctx, price_fields(ctx, base), selection(ctx, base)));
-    Page::new("prices", ctx.t_args("new-prices-title", &[("zone", base.tld.name.to_string().into())]))
+/// A form for prices, above the TLD's price list. `title` is the id of a text.
+pub(super) fn form_page(
+    ctx: &RequestContext,
+    base: &DraftEditor,
+    title: &str,
+    fields: Vec<Field>,
+) -> Result<Page, PageError> {
+    let back = if base.draft.is_some() { base.back() } else { "/prices".into() };
+    let form = Form { id: "price-form", ..base.form(ctx, "prices", fields).back(ctx, back) };
+    let page = Page::new("prices", ctx.t_args(title, &[("zone", unicode(&base.tld.name).into())]))
         .breadcrumb("/prices", ctx.t("menu-prices"))
-        .subtitle(ctx.t("new-prices-lede"))
-        .form(
-            base.form(ctx, "prices", fields)
-                .back(ctx, if base.draft.is_some() { base.back() } else { "/prices".into() }),
-        )
+        .form(form);
+    let list = prices::price_card(ctx, &base.tld.name, &base.policy, base.number())?;
+    Ok(list.into_iter().fold(page, Page::block))
 }
 
-fn class_name(ctx: &RequestContext) -> &str {
-    Some(chosen(ctx, "class")).filter(|class| !class.is_empty()).unwrap_or(STANDARD)
+fn page(ctx: &RequestContext, base: &DraftEditor) -> Result<Page, PageError> {
+    let option = |scope: &PriceScope| {
+        let text = prices::scope_text(ctx, scope).unwrap_or_else(|| ctx.t("price-everybody"));
+        (price_rows::scope_value(scope), text)
+    };
+    let mut fields = RowForm::fields(ctx, base, scopes(ctx, base)?.iter().map(option).collect());
+    fields.extend(forms::edit::selected_fields(ctx, price_fields(ctx, base), selection(ctx, base)));
+    Ok(form_page(ctx, base, "new-prices-title", fields)?.subtitle(ctx.t("new-prices-lede")))
+}
+
+/// The chosen class, spelled as in the policy. Empty: the user has yet to name a new one.
+fn class_name<'c>(ctx: &'c RequestContext, base: &'c DraftEditor) -> &'c str {
+    match chosen(ctx, "class") {
+        "" if chosen(ctx, ADD) != "class" => STANDARD,
+        typed => price_rows::find_class(&base.policy, typed).unwrap_or(typed),
+    }
 }
 
 pub fn form(ctx: &RequestContext) -> Result<Page, PageError> {
-    Ok(page(ctx, &DraftEditor::from_request(ctx)?))
+    let base = DraftEditor::from_request(ctx)?;
+    match Scheduled::from_request(ctx, &base)? {
+        Some(scheduled) => scheduled.page(ctx, &base),
+        None => page(ctx, &base),
+    }
 }
 
 /// When a row for the typed `day` begins. `None`: it has no start.
-fn row_start(base: &DraftEditor, day: Timestamp, now: Timestamp) -> Option<Timestamp> {
+pub(super) fn row_start(base: &DraftEditor, day: Timestamp, now: Timestamp) -> Option<Timestamp> {
     if day > now {
         return Some(day);
     }
@@ -170,45 +234,74 @@ fn row_start(base: &DraftEditor, day: Timestamp, now: Timestamp) -> Option<Times
     if has_dated_price { Some(Timestamp(now.0 - now.0.rem_euclid(1000))) } else { None }
 }
 
-/// The new row, or the text that says what is wrong.
-fn parse_row(ctx: &RequestContext, base: &DraftEditor) -> Result<PriceRow, Line> {
-    let RowForm { currency, from, whom, .. } = RowForm::parse(ctx)?;
-    let class = class_name(ctx);
+/// The form's row, without its prices.
+fn parse_row(
+    ctx: &RequestContext,
+    base: &DraftEditor,
+    scopes: &BTreeSet<PriceScope>,
+) -> Result<PriceRow, Line> {
+    let RowForm { currency, from, whom, add, .. } = RowForm::parse(ctx)?;
+    let class = class_name(ctx, base);
     let scope = parse_scope(&whom);
 
-    let now = prices_at(base, currency, class, &scope, from.max(ctx.state_time()));
-    let mut prices = [const { None }; 4];
-    for (at, column) in PricedCommand::ALL.into_iter().enumerate() {
-        let Some(Money { units, .. }) = forms::read::<Optional<Amount>>(ctx, column.as_str(), "", None)?
-        else {
-            continue;
-        };
-        if !(0..=Money::MAX).contains(&units) {
-            return Err(field_errors::at(column.as_str(), ctx.t("amount-unreadable")));
-        }
-        // prices that stay the same need no row of their own
-        if now[at].is_none_or(|money| money.units != units) {
-            prices[at] = Some(Price::Year(units));
-        }
+    if class.is_empty() {
+        return Err(field_errors::at("class", ctx.t("price-class-hint")));
     }
-    if prices.iter().all(Option::is_none) {
-        return Err(ctx.t("prices-same").into());
+    if add == "class" && price_rows::find_class(&base.policy, class).is_some() {
+        return Err(field_errors::at("class", ctx.t_args("price-list-exists", &[("name", class.into())])));
+    }
+    if add == "currency" && base.policy.currencies.contains(&currency) {
+        let text = ctx.t_args("price-list-exists", &[("name", currency.to_string().into())]);
+        return Err(field_errors::at("currency", text));
+    }
+    if !scopes.contains(&scope) {
+        return Err(field_errors::at("whom", ctx.t_args("price-whom-unknown", &[("name", whom.into())])));
     }
 
-    let [create, renew, transfer, restore] = prices;
-    let from = row_start(base, from, ctx.state_time());
     Ok(PriceRow {
         currency,
         class: class.into(),
         whom: scope,
         phase: None,
-        from,
+        from: row_start(base, from, ctx.state_time()),
         until: None,
-        create,
-        renew,
-        transfer,
-        restore,
+        create: None,
+        renew: None,
+        transfer: None,
+        restore: None,
     })
+}
+
+/// The policy with the form's prices in the row `like`.
+fn with_prices(ctx: &RequestContext, base: &DraftEditor, like: &PriceRow) -> Result<Policy, Line> {
+    let at = like.from.unwrap_or(ctx.state_time()).max(ctx.state_time());
+    let prices = |policy: &Policy| prices_at(policy, like.currency, &like.class, &like.whom, at);
+    let mut without_row = base.policy.clone();
+    without_row.price.retain(|row| !price_rows::is_twin(row, like));
+
+    let mut policy = base.policy.clone();
+    let earlier = prices(&base.policy).into_iter().zip(prices(&without_row));
+    for (command, (present, inherited)) in PricedCommand::ALL.into_iter().zip(earlier) {
+        let Some(units) = read_price(ctx, command)? else { continue };
+        let differs = |other: Option<Money>| other.is_none_or(|money| money.units != units);
+        if differs(present) {
+            // A price that is corrected to the one before it needs no row.
+            let price = differs(inherited).then_some(Price::Year(units));
+            price_rows::set_price(&mut policy.price, like, command, price);
+        }
+    }
+
+    if policy.price == base.policy.price {
+        // The user may want to postpone the scheduled prices that apply on that day.
+        let own = base.policy.price.iter().filter(|row| price_rows::is_same_list(row, like));
+        let latest = own.filter(|row| row.from <= Some(at)).max_by_key(|row| row.from);
+        let link = latest.and_then(|row| prices::change_link(ctx, &base.tld.name, row, base.number()));
+        return Err(Line::from(ctx.t("prices-same")).and(link));
+    }
+    if !policy.currencies.contains(&like.currency) {
+        policy.currencies.push(like.currency);
+    }
+    Ok(policy)
 }
 
 /// Removes the prices that are in the form only because it was opened with them.
@@ -240,19 +333,18 @@ fn keep_typed_prices(ctx: &mut RequestContext, base: &DraftEditor) -> Result<(),
     // The price of another day may be meant, or may undo a scheduled change by mistake.
     let prices: Vec<String> = unclear.iter().map(|it| format!("{} {}", it.label, it.value)).collect();
     let text = ctx.t_args("prices-differ-on-date", &[("prices", prices.join(", ").into())]);
-    Err(page(ctx, base).error_at(unclear[0].name, text))
+    Err(page(ctx, base)?.error_at(unclear[0].name, text))
 }
 
 pub async fn save(mut ctx: RequestContext) -> PageResult {
     let base = DraftEditor::from_request(&ctx)?;
+    if let Some(scheduled) = Scheduled::from_request(&ctx, &base)? {
+        return Box::pin(scheduled.save(&ctx, base)).await;
+    }
     keep_typed_prices(&mut ctx, &base)?;
 
-    let page = page(&ctx, &base);
-    let row = parse_row(&ctx, &base).or_show(&page)?;
-    let mut policy = base.policy.clone();
-    if !policy.currencies.contains(&row.currency) {
-        policy.currencies.push(row.currency);
-    }
-    policy.price.push(row);
+    let page = page(&ctx, &base)?;
+    let row = parse_row(&ctx, &base, &scopes(&ctx, &base)?).or_show(&page)?;
+    let policy = with_prices(&ctx, &base, &row).or_show(&page)?;
     base.save(&ctx, &policy, page).await
 }
