@@ -191,6 +191,28 @@ async fn a_payers_text_posts_nothing_and_an_unbalanced_statement_waits() {
 }
 
 #[tokio::test]
+async fn the_encoding_of_a_bank_is_named_once() {
+    let node = start().await;
+    let import = async |day: u8, options: &[&str]| {
+        let fields =
+            format!(":20:S\n:25:NL91ABNA0417164300\n:60F:C270404EUR0,\n:61:27040{day}C2,NTRFNONREF\n:86:");
+        let file = [fields.as_bytes(), b"\xa3\xf3d\x9f\n:62F:C270409EUR2,\n"].concat();
+        fs::write(node.data_dir().join("f"), file).unwrap();
+        let output = run_on(&node, &[&["billing", "import", "f"], options].concat()).await;
+        output.out + &output.err
+    };
+
+    let refused = import(5, &[]).await;
+    assert!(
+        refused.contains("line 5: this line is not in UTF-8") && refused.contains("--encoding"),
+        "{refused}"
+    );
+    assert!(import(5, &["--encoding", "windows-1250"]).await.contains("Łódź"));
+    let later = import(6, &[]).await;
+    assert!(later.contains("Łódź") && later.contains("used the encoding windows-1250"), "{later}");
+}
+
+#[tokio::test]
 async fn a_likely_duplicate_is_refused_and_names_the_known_payment() {
     let node = start().await;
     run_line(&node, "billing pay alpha 5.00_EUR --reference B7001").await;

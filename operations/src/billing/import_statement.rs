@@ -7,8 +7,10 @@ use super::{
     parse_amount::parse_currency,
 };
 use crate::{ApiError, Context, Prepared, Workflow, auth::password_hasher::random, context::scan};
+use base64::{Engine, engine::general_purpose::STANDARD};
 use clap::Args;
-use finance::{BankStatement, DoubtKind, StatementError, StatementLine, StatementOptions};
+use decoding::Encoding;
+use finance::{BankStatement, DoubtKind, StatementError, StatementFiles, StatementLine, StatementOptions};
 use registry::{
     Command, Refusal, Timestamp,
     billing::{
@@ -33,11 +35,18 @@ const NOTICES_MAX: usize = 20;
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ImportStatement {
-    /// The content of a camt.052, camt.053, camt.054, MT940 or CSV file. It can be empty if there are `files`.
+    /// The content of a camt.052, camt.053, camt.054, MT940 or CSV file. It can be left out if there is `file` or `files`.
+    #[serde(default)]
     pub statement: String,
     /// The files of an archive.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub files: Vec<StatementFile>,
+    /// Instead of these texts, a file as the bank sent it, in base64. It can also be a workbook or a ZIP archive.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub file: Option<String>,
+    /// The encoding of a `file` that states none, such as `windows-1250`. It is remembered for that bank.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub encoding: Option<String>,
     /// The currency of a CSV file that names none. It can be left out if all accounts have the same.
     #[serde(default)]
     pub currency: Option<String>,
@@ -85,7 +94,8 @@ impl CsvChoices {
 /// Prints no names of payers.
 impl std::fmt::Debug for ImportStatement {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "ImportStatement({} bytes, {} files)", self.statement.len(), self.files.len())
+        let bytes = self.file.as_ref().unwrap_or(&self.statement).len();
+        write!(f, "ImportStatement({bytes} bytes, {} files)", self.files.len())
     }
 }
 
@@ -106,20 +116,37 @@ fn invalid(error: &StatementError) -> ApiError {
 }
 
 impl ImportStatement {
-    /// A request for what [`finance::StatementFiles`] has read.
-    pub fn of_files(files: Vec<(String, String)>) -> ImportStatement {
-        let mut files: Vec<_> =
-            files.into_iter().map(|(name, statement)| StatementFile { name, statement }).collect();
-        let statement =
-            files.pop_if(|file| file.name.is_empty()).map(|file| file.statement).unwrap_or_default();
-        ImportStatement { statement, files, ..ImportStatement::default() }
+    fn read_files(&self, view: &View) -> Result<StatementFiles, ApiError> {
+        let Some(file) = &self.file else { return self.texts() };
+        if !self.statement.is_empty() || !self.files.is_empty() {
+            return Err(ApiError::bad_request("file", "send either `file`, or `statement` and `files`"));
+        }
+        let bytes = STANDARD
+            .decode(file)
+            .map_err(|_| ApiError::bad_request("file", "the content of a file must be base64"))?;
+        let encoding = self.encoding.as_deref().map(str::parse::<Encoding>).transpose();
+        let encoding = encoding.map_err(|error| ApiError::bad_request("encoding", error.to_string()))?;
+        StatementFiles::read(&bytes, encoding, &billing::bank_csv_formats(view)?)
+            .map_err(|error| invalid(&error))
     }
 
-    /// The name and the content of each file.
-    pub fn texts(&self) -> impl Iterator<Item = (&str, &str)> {
-        let single =
-            (self.files.is_empty() || !self.statement.is_empty()).then_some(("", self.statement.as_str()));
-        single.into_iter().chain(self.files.iter().map(|file| (file.name.as_str(), file.statement.as_str())))
+    /// The files that the client has decoded.
+    fn texts(&self) -> Result<StatementFiles, ApiError> {
+        if self.encoding.is_some() {
+            return Err(ApiError::bad_request(
+                "encoding",
+                "a text is decoded already; send the bytes as `file`",
+            ));
+        }
+        if self.files.len() > finance::STATEMENT_FILES_MAX {
+            return Err(invalid(&StatementError::TooManyFiles));
+        }
+        let mut files =
+            Vec::from_iter(self.files.iter().map(|file| (file.name.clone(), file.statement.clone())));
+        if files.is_empty() || !self.statement.is_empty() {
+            files.insert(0, (String::new(), self.statement.clone()));
+        }
+        Ok(StatementFiles { files, ..StatementFiles::default() })
     }
 
     pub fn options(&self, view: &View) -> Result<StatementOptions, ApiError> {
@@ -137,17 +164,21 @@ impl ImportStatement {
         })
     }
 
-    /// What the import would do, and its command. There is none if nothing is new.
-    pub async fn plan(self, context: &Context) -> Result<(StatementImported, Option<Prepared>), ApiError> {
-        if self.files.len() > finance::STATEMENT_FILES_MAX {
-            return Err(invalid(&StatementError::TooManyFiles));
-        }
+    /// What the import of these files would do, and its command. There is none if nothing is new.
+    pub async fn plan(
+        self,
+        read: StatementFiles,
+        context: &Context,
+    ) -> Result<(StatementImported, Option<Prepared>), ApiError> {
         let view = context.view().await?;
         let context = context.clone();
         scan(view, move |view| {
             let options = self.options(view)?;
             let mut plan = ImportPlan::default();
-            for (name, text) in self.texts() {
+            if billing::remembers_bank_encodings(view)? {
+                plan.import.formats = read.formats;
+            }
+            for (name, text) in &read.files {
                 let statement = finance::parse_statement(text, &options);
                 plan.add_file(
                     &context,
@@ -156,6 +187,7 @@ impl ImportStatement {
                     statement.map_err(|error| invalid(&error.in_file(name)))?,
                 )?;
             }
+            plan.result.notices.extend(read.notices);
             plan.finish(&context, view)
         })
         .await
@@ -165,7 +197,9 @@ impl ImportStatement {
 impl Workflow for ImportStatement {
     async fn execute(self, context: &Context) -> Result<StatementImported, ApiError> {
         let is_dry_run = self.dry_run;
-        let (result, prepared) = self.plan(context).await?;
+        let request = self.clone();
+        let read = scan(context.view().await?, move |view| request.read_files(view)).await?;
+        let (result, prepared) = self.plan(read, context).await?;
         match prepared {
             Some(prepared) if is_dry_run => {
                 let by = context.actor().clone();

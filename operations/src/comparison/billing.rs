@@ -173,8 +173,11 @@ fn transaction(db: &Tx, transaction: &BankTransaction) -> Fields {
 }
 
 fn csv_format(format: &BankCsvFormat) -> Fields {
-    let BankCsvFormat { columns, values, date_order } = format;
-    let mut fields = vec![Field::optional("date order", date_order.as_ref())];
+    let BankCsvFormat { columns, values, date_order, encoding } = format;
+    let mut fields = vec![
+        Field::optional("date order", date_order.as_ref()),
+        Field::optional("encoding", encoding.as_ref()),
+    ];
     fields.extend(columns.iter().map(|(at, role)| Field::text("column", role).of(u32::from(*at) + 1)));
     fields.extend(values.iter().map(|(word, meaning)| Field::text("meaning of", meaning).of(word)));
     Ok(fields)

@@ -216,6 +216,7 @@ impl NameList {
             ensure_no_bystanders(text, &rows)?;
         }
 
+        // Unlike in the tables of `TableReader`, a title such as "url" is also a usual value, so the other cells decide.
         let mut header = rows.iter().position(|row| row.filled().any(is_title) && !has_indicator(row));
         if let Some(at) = header.filter(|at| kind.has_labels() && is_one_word(&rows[*at])) {
             header = self.is_header_among_labels(&rows, at).then_some(at);

@@ -51,7 +51,7 @@ pub use crate::billing::{
     payments::{
         accept_statement::BankAccept,
         bank_account::BankAccount,
-        bank_csv_format::{BankCsvFormat, BankCsvFormats, bank_csv_formats},
+        bank_csv_format::{BankCsvFormat, BankCsvFormats, bank_csv_formats, remembers_bank_encodings},
         bank_transaction::{
             BANK_REFERENCE_MAX, BANK_TRANSACTIONS_MAX, BY_HAND_WINDOW_MS, BankAssign, BankBooking,
             BankImport, BankKey, BankState, BankTransaction, Imbalance, NewBankTransaction, bank_transaction,

@@ -316,6 +316,7 @@ features! {
     ReverseChargeAdvances = 10, "A payment in advance from another member state gets an advance invoice with reverse charge.";
     InnerTldsInheritEscrow = 10, "A TLD without an escrow destination has that of the nearest TLD around it.";
     CreditsReduceUnpaidInvoices = 10, "A credit that names no invoice or entry is for the unpaid invoices, oldest first.";
+    BankEncodings = 10, "The encoding that staff name for a bank's statements is remembered.";
     PaymentsTaxedByTheirDay = 10,
         "A payment that is posted later is taxed by the countries and the seller's settings of its own day.";
 }

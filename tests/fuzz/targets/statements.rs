@@ -7,7 +7,7 @@ use registry::billing::{BANK_REFERENCE_MAX, Currency};
 use std::collections::BTreeSet;
 
 libfuzzer_sys::fuzz_target!(|input: &[u8]| {
-    let Ok(read) = finance::StatementFiles::read(input, None) else { return };
+    let Ok(read) = finance::StatementFiles::read(input, None, &Default::default()) else { return };
     let options = finance::StatementOptions { currency: Currency::parse("EUR"), ..Default::default() };
     let Ok(statement) = finance::parse_statement(&read.files[0].1, &options) else { return };
     let mut seen = BTreeSet::new();

@@ -9,6 +9,7 @@ use crate::{
     },
 };
 use admin::{CallError, Client};
+use base64::{Engine, engine::general_purpose::STANDARD};
 use clap::Args;
 use operations::{BankTransactionStatus, BankTransactionView, CsvChoices, ImportStatement};
 use std::path::PathBuf;
@@ -36,22 +37,20 @@ impl ImportStatementArgs {
         };
 
         let bytes = input::read_bytes(&self.file, finance::STATEMENT_BYTES_MAX as u64)?;
-        let read =
-            finance::StatementFiles::read(&bytes, self.encoding.named).map_err(|error| invalid(&error))?;
-
         let request = ImportStatement {
+            file: Some(STANDARD.encode(bytes)),
+            encoding: self.encoding.named.map(String::from),
             currency: self.currency.clone(),
             csv: self.csv.clone(),
             dry_run: self.dry_run,
-            ..ImportStatement::of_files(read.files)
+            ..ImportStatement::default()
         };
-        let mut result = match client.call(&request).await {
+        let result = match client.call(&request).await {
             Err(CallError::Failed(failure)) if failure.reason == "statement" => {
                 return Err(invalid(&failure.message));
             }
             result => result?,
         };
-        result.notices.extend(read.notices);
         result.notices.iter().for_each(|notice| output::note(&located(&self.file, None, notice)));
 
         let posted =

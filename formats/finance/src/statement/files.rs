@@ -1,7 +1,12 @@
 //! Turns a download from a bank into text: unpacks it, and decodes each file.
 
-use super::{STATEMENT_BYTES_MAX, STATEMENT_ROWS_MAX, StatementError, mt940};
+use super::{
+    STATEMENT_BYTES_MAX, STATEMENT_ROWS_MAX, StatementError, StatementOptions, StatementTable, is_table,
+    mt940, parse_statement,
+};
 use decoding::Encoding;
+use registry::billing::{BankCsvFormat, BankCsvFormats};
+use ring::digest::{SHA256, digest};
 use spreadsheet::{ColumnSpec, FileKind, Grid, TableLayout, UPLOADED_WORKBOOK_BYTES_MAX};
 use std::io::{Cursor, Read};
 use zip::ZipArchive;
@@ -15,12 +20,18 @@ pub struct StatementFiles {
     pub files: Vec<(String, String)>,
     /// What was skipped or assumed.
     pub notices: Vec<String>,
+    /// The named encoding of each bank, if it differs from the remembered one.
+    pub formats: BankCsvFormats,
 }
 
 impl StatementFiles {
     /// Reads a statement, or a ZIP archive of statements. A workbook becomes CSV. `encoding` is for files that
-    /// state none.
-    pub fn read(bytes: &[u8], encoding: Option<Encoding>) -> Result<StatementFiles, StatementError> {
+    /// state none. Without it, a file that is not UTF-8 has the encoding that is remembered for its bank.
+    pub fn read(
+        bytes: &[u8],
+        encoding: Option<Encoding>,
+        remembered: &BankCsvFormats,
+    ) -> Result<StatementFiles, StatementError> {
         if bytes.len() > STATEMENT_BYTES_MAX {
             return Err(StatementError::TooLarge);
         }
@@ -28,11 +39,11 @@ impl StatementFiles {
         if matches!(spreadsheet::file_kind(bytes), Some(FileKind::Zip | FileKind::Workbook)) {
             let archive = ZipArchive::new(Cursor::new(bytes)).map_err(damaged)?;
             if archive.index_for_name("xl/workbook.xml").is_none() {
-                read.unpack(archive, encoding)?;
+                read.unpack(archive, encoding, remembered)?;
                 return Ok(read);
             }
         }
-        read.add("", bytes, encoding, UPLOADED_WORKBOOK_BYTES_MAX)?;
+        read.add("", bytes, encoding, remembered, UPLOADED_WORKBOOK_BYTES_MAX)?;
         Ok(read)
     }
 
@@ -40,6 +51,7 @@ impl StatementFiles {
         &mut self,
         mut archive: ZipArchive<Cursor<&[u8]>>,
         encoding: Option<Encoding>,
+        remembered: &BankCsvFormats,
     ) -> Result<(), StatementError> {
         if archive.len() > STATEMENT_FILES_MAX {
             return Err(StatementError::TooManyFiles);
@@ -70,7 +82,7 @@ impl StatementFiles {
         let total = (STATEMENT_BYTES_MAX - left).max(1) as u64;
         for (name, bytes) in unpacked {
             let share = UPLOADED_WORKBOOK_BYTES_MAX * bytes.len() as u64 / total;
-            self.add(&name, &bytes, encoding, share).map_err(|error| error.in_file(&name))?;
+            self.add(&name, &bytes, encoding, remembered, share).map_err(|error| error.in_file(&name))?;
         }
 
         self.files.sort();
@@ -82,6 +94,7 @@ impl StatementFiles {
         name: &str,
         bytes: &[u8],
         encoding: Option<Encoding>,
+        remembered: &BankCsvFormats,
         workbook_bytes_max: u64,
     ) -> Result<(), StatementError> {
         let layout = TableLayout::new([ColumnSpec::required("date").aliases(&[
@@ -94,9 +107,20 @@ impl StatementFiles {
         let (text, notices) = match spreadsheet::file_kind(bytes) {
             Some(FileKind::Workbook | FileKind::Zip) => {
                 let (text, notices) = spreadsheet::to_text(bytes, &layout)?;
-                (with_equal_rows(&text)?, notices)
+                (with_equal_rows(&text)?, Vec::from_iter(notices.iter().map(ToString::to_string)))
             }
-            _ => (decode(bytes, encoding)?, Vec::new()),
+            _ => match (decode(bytes, encoding), encoding) {
+                (Ok(text), Some(named)) => {
+                    self.remember(bytes, named, remembered);
+                    (text, Vec::new())
+                }
+                (Err(error), None) => {
+                    let earlier = bank_key(bytes).and_then(|key| recall(remembered, key)).ok_or(error)?;
+                    let notice = format!("used the encoding {earlier}, which was named for an earlier file");
+                    (decode(bytes, Some(earlier))?, vec![notice])
+                }
+                (text, _) => (text?, Vec::new()),
+            },
         };
 
         self.notices.extend(notices.iter().map(|notice| format!("{name} {notice}").trim_start().to_owned()));
@@ -104,6 +128,33 @@ impl StatementFiles {
         let size: usize = self.files.iter().map(|(_, text)| text.len()).sum();
         if size > STATEMENT_BYTES_MAX { Err(StatementError::TooLarge) } else { Ok(()) }
     }
+
+    fn remember(&mut self, bytes: &[u8], named: Encoding, remembered: &BankCsvFormats) {
+        if let Some(key) = bank_key(bytes)
+            && recall(remembered, key) != Some(named)
+        {
+            self.formats
+                .insert(key, BankCsvFormat { encoding: Some(named.into()), ..BankCsvFormat::default() });
+        }
+    }
+}
+
+fn recall(remembered: &BankCsvFormats, key: [u8; 32]) -> Option<Encoding> {
+    remembered.get(&key)?.encoding.as_ref()?.parse().ok()
+}
+
+/// What tells a file's bank before it is decoded: the header of a table, or else the account. It is stored.
+fn bank_key(bytes: &[u8]) -> Option<[u8; 32]> {
+    // A character for each byte keeps dates, tags and separators, in code pages and in UTF-16.
+    let text = String::from_iter(bytes.iter().filter(|byte| **byte != 0).map(|byte| char::from(*byte)));
+    let options = StatementOptions::default();
+    let identity = if is_table(&text) {
+        StatementTable::read(&text, &options).ok()?.key.to_vec()
+    } else {
+        let lines = parse_statement(&text, &options).ok()?.lines;
+        lines.into_iter().find(|line| !line.account.is_empty())?.account.into_bytes()
+    };
+    digest(&SHA256, &identity).as_ref().try_into().ok()
 }
 
 fn damaged(cause: impl std::fmt::Display) -> StatementError {

@@ -7,7 +7,7 @@ const CSV: &str = "date,amount,currency,payer,description,transaction id\n\
 
 fn parse(bytes: &[u8]) -> Result<BankStatement, StatementError> {
     let options = StatementOptions { currency: Currency::parse("EUR"), ..StatementOptions::default() };
-    parse_statement(&StatementFiles::read(bytes, None)?.files[0].1, &options)
+    parse_statement(&StatementFiles::read(bytes, None, &BankCsvFormats::new())?.files[0].1, &options)
 }
 
 fn read(bytes: &[u8]) -> Result<Vec<String>, StatementError> {
@@ -244,11 +244,33 @@ fn an_archive_is_unpacked_within_the_limit_and_declared_encodings_count() {
     for (encoding, name) in [(encoding_rs::ISO_8859_2, "Łódź"), (encoding_rs::WINDOWS_1251, "Домены")]
     {
         let text = CAMT.replace("UTF-8", encoding.name()).replace("Müller &amp; Söhne", name);
-        let files = StatementFiles::read(&archive(&encoding.encode(&text).0), None).unwrap().files;
+        let files = StatementFiles::read(&archive(&encoding.encode(&text).0), None, &BankCsvFormats::new())
+            .unwrap()
+            .files;
         assert_eq!(files, ["a.xml", "b.xml"].map(|name| (name.to_owned(), text.clone())));
     }
     let large = archive(&vec![b' '; STATEMENT_BYTES_MAX / 2 + 1]);
-    assert_eq!(StatementFiles::read(&large, None), Err(StatementError::TooLarge));
+    assert_eq!(StatementFiles::read(&large, None, &BankCsvFormats::new()), Err(StatementError::TooLarge));
+}
+
+#[test]
+fn the_encoding_of_a_bank_is_remembered() {
+    let bytes = |text: &str| encoding_rs::WINDOWS_1250.encode(text).0.into_owned();
+    let none = BankCsvFormats::new();
+    for (text, bank) in
+        [(CSV.replace("Müller", "Łódź"), "payer"), (MT940.replace("Supplier", "Łódź"), "ABNA")]
+    {
+        assert!(StatementFiles::read(&bytes(&text), None, &none).unwrap_err().is_wrong_encoding());
+        let named = StatementFiles::read(&bytes(&text), "cp1250".parse().ok(), &none).unwrap();
+        assert_eq!(named.files[0].1, text);
+
+        let later = text.replace("Łódź", "Żary");
+        for file in [bytes(&later), later.clone().into_bytes()] {
+            assert_eq!(StatementFiles::read(&file, None, &named.formats).unwrap().files[0].1, later);
+        }
+        let other_bank = bytes(&text.replace(bank, "RABO"));
+        assert!(StatementFiles::read(&other_bank, None, &named.formats).unwrap_err().is_wrong_encoding());
+    }
 }
 
 #[test]

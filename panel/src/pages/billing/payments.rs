@@ -186,15 +186,17 @@ pub async fn import(ctx: RequestContext) -> PageResult {
             refusal_messages::to_sentence(&error.to_string())
         }
     };
-    let read = finance::StatementFiles::read(&bytes, encoding).map_err(message).or_show(&form)?;
+    let remembered = billing::bank_csv_formats(&ctx.view)?;
+    let read =
+        finance::StatementFiles::read(&bytes, encoding, &remembered).map_err(message).or_show(&form)?;
 
     let request = ImportStatement {
         currency,
         csv: statement_columns::choices(&ctx, is_resent)?,
         dry_run: true,
-        ..ImportStatement::of_files(read.files)
+        ..ImportStatement::default()
     };
-    let columns = statement_columns::form(&ctx, &request, is_resent);
+    let columns = statement_columns::form(&ctx, &request, &read, is_resent);
     let columns_page = |columns: Form| {
         Page::new("payments", ctx.t("billing-import"))
             .breadcrumb("/payments", ctx.t("menu-payments"))
@@ -204,7 +206,7 @@ pub async fn import(ctx: RequestContext) -> PageResult {
         return Ok(columns.map_or(form, columns_page).into());
     }
     let dialog = Dialog::new(ctx.t("billing-import"), ctx.t("billing-import-button"), "/payments");
-    let (mut result, prepared) = match request.plan(&ctx.operation_context()?).await {
+    let (result, prepared) = match request.plan(read, &ctx.operation_context()?).await {
         Ok(planned) => planned,
         Err(error) => {
             let page = columns.map_or(form, columns_page);
@@ -215,7 +217,6 @@ pub async fn import(ctx: RequestContext) -> PageResult {
             return preview::show(&ctx, Err(error), dialog, Some(page)).await;
         }
     };
-    result.notices.extend(read.notices);
     let Some(prepared) = prepared else {
         let mut page = columns.map_or(form, columns_page);
         page.blocks.splice(0..0, skipped(&ctx, &result));

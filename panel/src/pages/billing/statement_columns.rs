@@ -5,7 +5,7 @@ use crate::{
     forms::{self, Choices, FormError, Optional, Text, file_upload},
     request_context::RequestContext,
 };
-use finance::{ColumnRole, DATE_ORDERS, StatementOptions, StatementTable, VALUE_MEANINGS};
+use finance::{ColumnRole, DATE_ORDERS, StatementFiles, StatementOptions, StatementTable, VALUE_MEANINGS};
 use operations::{CsvChoices, ImportStatement};
 
 /// The field that asks for this form instead of the review.
@@ -39,9 +39,14 @@ pub fn choices(ctx: &RequestContext, is_resent: bool) -> Result<CsvChoices, Form
 }
 
 /// `is_resent`: this form sent the file, not the one for uploads. `None`: it is no table.
-pub fn form(ctx: &RequestContext, request: &ImportStatement, is_resent: bool) -> Option<Form> {
+pub fn form(
+    ctx: &RequestContext,
+    request: &ImportStatement,
+    read: &StatementFiles,
+    is_resent: bool,
+) -> Option<Form> {
     let options = request.options(&ctx.view).ok()?;
-    let (_, text) = request.texts().find(|(_, text)| finance::is_table(text))?;
+    let (_, text) = read.files.iter().find(|(_, text)| finance::is_table(text))?;
     let table = StatementTable::read(text, &options);
     let table = table.or_else(|_| StatementTable::read(text, &StatementOptions::default())).ok()?;
 

@@ -13,6 +13,29 @@ async fn send_and_approve(harness: &Harness, review: &TestResponse) {
 }
 
 #[tokio::test]
+async fn an_upload_in_a_code_page_needs_its_name() {
+    let harness = with_shop();
+    // books.shop with the note "Łódź", in Windows-1250 and then in base64
+    let file = "RG9tYWluLFdoeQpib29rcy5zaG9wLKPzZJ8K";
+    for (encoding, status, text) in [
+        ("", 422, "Save it as UTF-8, or enter its encoding"),
+        ("polish", 422, "Enter an encoding such as"),
+        ("windows-1250", 200, "books.shop"),
+    ] {
+        let form = [
+            ("names-file", file),
+            ("encoding", encoding),
+            ("zone", "shop"),
+            ("kind", "reserved"),
+            ("note", "a word"),
+        ];
+        let page = harness.post(STAFF, "/reserved", &form).await;
+        assert_eq!(page.status, status, "{encoding}: {}", page.text);
+        assert_has(&page, &[text]);
+    }
+}
+
+#[tokio::test]
 async fn uploaded_names_are_reserved_found_and_released() {
     let harness = with_shop();
     let mut body = String::new();

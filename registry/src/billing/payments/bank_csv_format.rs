@@ -1,8 +1,8 @@
-//! What staff have said about a bank's CSV files, so that they say it only once. No rule reads it.
+//! What staff have said about a bank's files, so that they say it only once. No rule reads it.
 
 use crate::{
     billing::ledger::payment::invalid,
-    engine::{refusal::RuleError, rule::RuleContext, tables::BANK_CSV_FORMAT},
+    engine::{feature::Feature, refusal::RuleError, rule::RuleContext, tables::BANK_CSV_FORMAT},
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -12,7 +12,7 @@ use storage::{Read, Record, StorageError, codec};
 const CSV_FORMATS_MAX: usize = 1000;
 const CSV_FORMAT_BYTES_MAX: usize = 16 << 10;
 
-/// By a digest of the file's header.
+/// By a digest of the file's header. An encoding has a row of its own, whose digest needs no decoding.
 pub type BankCsvFormats = BTreeMap<[u8; 32], BankCsvFormat>;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -23,12 +23,19 @@ pub struct BankCsvFormat {
     pub values: BTreeMap<String, String>,
     /// `dmy`, `mdy` or `ymd`.
     pub date_order: Option<String>,
+    /// A label such as `windows-1250`.
+    #[serde(with = "storage::Since::<10>")]
+    pub encoding: Option<String>,
 }
 
 impl Record for BankCsvFormat {}
 
 pub fn bank_csv_formats(db: &impl Read) -> Result<BankCsvFormats, StorageError> {
     db.range(&BANK_CSV_FORMAT, ..).collect()
+}
+
+pub fn remembers_bank_encodings(db: &impl Read) -> Result<bool, StorageError> {
+    Feature::BankEncodings.is_on(db)
 }
 
 /// An empty format removes the stored one.

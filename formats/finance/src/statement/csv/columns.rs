@@ -32,7 +32,7 @@ pub struct StatementTable {
     pub columns: Vec<StatementColumn>,
     /// What was remembered, with the new choices.
     pub format: BankCsvFormat,
-    pub(super) key: [u8; 32],
+    pub(crate) key: [u8; 32],
     /// On line 0 and with empty cells if the file has none.
     pub(super) header: CsvRecord,
     /// All others, including those above the header.
@@ -126,6 +126,8 @@ pub fn known_titles(row: &CsvRecord) -> usize {
 }
 
 /// The first of the widest rows of nothing but words. It has known titles, or else a date below it.
+///
+/// `TableReader` can't find this header, because a bank's titles may all be unknown.
 fn find_header(rows: &[CsvRecord]) -> Option<usize> {
     let is_value = |cell: &str| is_date(cell) || MarkedAmount::split(cell).value().is_some();
     let is_header = |at: &usize| {
