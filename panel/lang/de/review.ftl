@@ -119,6 +119,7 @@ review-still-restricted = Etwas anderes setzt weiterhin { $statuses } für { $na
 review-dependents = Andere Domains mit Nameservern unter { $name } können ausfallen: { $count }.
 review-more-dependents = Weitere Domains, von denen andere abhängen: { $n }.
 review-lost-for-good = Keine Redemption-Frist: { $names }. Nur die Registry kann eine Domain wiederherstellen, und nur bis sie frei wird. Danach kann jeder sie registrieren.
+review-purged = Keine Redemption-Frist: { $names }. Die Löschung ist sofort endgültig. Auch die Registry kann sie nicht rückgängig machen.
 review-years-lost = Kürzlich hinzugefügte Jahre entfallen bei { $names }. Eine Wiederherstellung bringt sie nicht zurück.
 review-restorable = Wiederherstellbar bis { $date }: { $names }.
 review-restore-cost = Die Wiederherstellung kostet zu heutigen Preisen insgesamt { $amount }, dazu eine Verlängerung je abgelaufener Domain.

@@ -119,6 +119,7 @@ review-still-restricted = Something else still sets { $statuses } for { $name }.
 review-dependents = Other domains that use name servers below { $name } may stop working: { $count }.
 review-more-dependents = Further domains that others depend on: { $n }.
 review-lost-for-good = No redemption period: { $names }. Only the registry can restore a domain, and only until it is released. Then anybody can register it.
+review-purged = No redemption period: { $names }. The deletion is final at once, and not even the registry can undo it.
 review-years-lost = Recently added years are taken back from { $names }. A restore doesn’t return them.
 review-restorable = Can be restored until { $date }: { $names }.
 review-restore-cost = Restoring costs { $amount } in total at today’s prices, plus a renewal for each expired domain.

@@ -119,6 +119,7 @@ review-still-restricted = Une autre cause maintient { $statuses } pour { $name }
 review-dependents = D’autres domaines utilisant des serveurs de noms sous { $name } risquent de ne plus fonctionner : { $count }.
 review-more-dependents = Autres domaines dont d’autres dépendent : { $n }.
 review-lost-for-good = Sans période de rédemption : { $names }. Seul le registre peut restaurer un domaine, jusqu’à sa libération. Ensuite, chacun peut l’enregistrer.
+review-purged = Sans période de rédemption : { $names }. La suppression est aussitôt définitive. Même le registre ne peut pas l’annuler.
 review-years-lost = Les années ajoutées récemment sont retirées de { $names }. Une restauration ne les rend pas.
 review-restorable = Restauration possible jusqu’au { $date } : { $names }.
 review-restore-cost = La restauration coûte { $amount } au total aux tarifs actuels, plus un renouvellement par domaine expiré.

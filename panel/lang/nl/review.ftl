@@ -119,6 +119,7 @@ review-still-restricted = Iets anders houdt { $statuses } in stand voor { $name 
 review-dependents = Andere domeinen met nameservers onder { $name } kunnen uitvallen: { $count }.
 review-more-dependents = Overige domeinen waarvan andere afhangen: { $n }.
 review-lost-for-good = Geen quarantaine: { $names }. Alleen de registry kan een domein herstellen, totdat het vrijkomt. Daarna kan iedereen het registreren.
+review-purged = Geen quarantaine: { $names }. De opheffing is meteen definitief. Ook de registry kan die niet ongedaan maken.
 review-years-lost = Onlangs toegevoegde jaren vervallen voor { $names }. Herstellen brengt ze niet terug.
 review-restorable = Te herstellen tot { $date }: { $names }.
 review-restore-cost = Herstellen kost tegen de huidige prijzen in totaal { $amount }, plus een verlenging per verlopen domein.

@@ -30,6 +30,7 @@ const LISTED_MAX: usize = 10;
 #[derive(Default)]
 struct Consequences<'p> {
     stopped: Vec<&'p str>,
+    purged: Vec<&'p str>,
     lost: Vec<&'p str>,
     restorable: Vec<&'p str>,
     /// Restorable domains whose refunded years are taken back.
@@ -48,13 +49,14 @@ pub fn alerts<'p>(
     for (name, loss) in previews.into_iter().flat_map(|preview| &preview.losses) {
         match loss {
             DomainLoss::Delegation => found.stopped.push(name.as_str()),
+            DomainLoss::Purged => found.purged.push(name.as_str()),
             DomainLoss::Final => found.lost.push(name.as_str()),
             DomainLoss::Years => found.shortened.push(name.as_str()),
             DomainLoss::Restorable(until) => found.add_restorable(ctx, name, *until)?,
         }
     }
 
-    let dependents = dependents_alerts(ctx, [&found.stopped, &found.lost, &found.restorable])?;
+    let dependents = dependents_alerts(ctx, [&found.stopped, &found.purged, &found.lost, &found.restorable])?;
     Ok(dependents.into_iter().chain(found.into_alerts(ctx)).collect())
 }
 
@@ -130,7 +132,7 @@ fn still_restricted(ctx: &RequestContext, update: &DomainUpdate) -> Result<Optio
 }
 
 /// One warning for each of the domains with the most dependents.
-fn dependents_alerts(ctx: &RequestContext, lists: [&Vec<&str>; 3]) -> Result<Vec<Block>, PageError> {
+fn dependents_alerts(ctx: &RequestContext, lists: [&Vec<&str>; 4]) -> Result<Vec<Block>, PageError> {
     let names: Vec<DomainName> =
         lists.into_iter().flatten().filter_map(|it| DomainName::parse(it).ok()).collect();
     let all = host::with_dependents(&ctx.view, &names)?;
@@ -175,6 +177,7 @@ impl<'p> Consequences<'p> {
         let mut alerts: Vec<Block> = Vec::new();
         for (id, names) in [
             ("review-stops-working", &self.stopped),
+            ("review-purged", &self.purged),
             ("review-lost-for-good", &self.lost),
             ("review-years-lost", &self.shortened),
         ] {

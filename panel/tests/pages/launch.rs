@@ -144,7 +144,7 @@ async fn a_review_of_deletions_says_what_is_lost_and_what_restores_cost() {
         harness.post(ALPHA, "/bulk", &[("names", "a.shop b.shop new.shop"), ("act", act)]).await
     };
     let stops = "stop working for a.shop, new.shop.";
-    let lost = "No redemption period: new.shop.";
+    let lost = "No redemption period: new.shop. The deletion is final at once";
     let restorable = "restored until 10 Feb 2026, 00:00: a.shop, b.shop.";
     assert_shows(&bulk("delete").await, 200, &[stops, lost, restorable, "Restoring costs 24.00 EUR"]);
     let hold = bulk("hold").await;

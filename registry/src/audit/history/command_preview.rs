@@ -50,7 +50,9 @@ pub struct CommandPreview {
 pub enum DomainLoss {
     /// It is delegated, and would leave the zone.
     Delegation,
-    /// It would be deleted, and could not be restored.
+    /// It would be gone at once, so that nobody could restore it.
+    Purged,
+    /// It would be deleted, and only staff could restore it until its release.
     Final,
     /// It would be deleted, and could be restored until then.
     Restorable(Timestamp),
@@ -243,7 +245,7 @@ pub(crate) fn losses(after: &Tx, event: &Event) -> Result<Vec<(DomainName, Domai
         {
             vec![DomainLoss::Delegation]
         }
-        (Event::Domain { change: RecordChange::Deleted { .. }, .. }, _) => vec![DomainLoss::Final],
+        (Event::Domain { change: RecordChange::Deleted { .. }, .. }, _) => vec![DomainLoss::Purged],
         (Event::Domain { change: RecordChange::Updated { was, .. }, .. }, Some(now))
             if was.stage.is_some() =>
         {
