@@ -55,20 +55,32 @@ impl Problem {
     }
 }
 
-/// Reads names, each followed by its addresses. Spaces, commas and new lines separate them.
+/// Reads names, each followed by its addresses. Spaces, commas and new lines separate them. A name that is repeated is
+/// one server with all those addresses.
 fn parse(words: &[String]) -> Result<Vec<NameServer>, Problem> {
     let mut servers: Vec<NameServer> = Vec::new();
+    let mut current: Option<usize> = None;
     for word in words {
         let unreadable = || Problem::Unreadable(word.clone());
-        match word.parse::<IpAddr>() {
-            Ok(address) => servers.last_mut().ok_or_else(unreadable)?.addresses.push(address),
-            Err(_) => {
-                let name = idn::parse_name(&idn::pasted_name(word)).map_err(|_| unreadable())?;
-                servers.push(NameServer { name: name.to_string(), addresses: Vec::new() });
+        if let Ok(address) = word.parse::<IpAddr>() {
+            let addresses = &mut servers[current.ok_or_else(unreadable)?].addresses;
+            if !addresses.contains(&address) {
+                addresses.push(address);
             }
+            continue;
+        }
+
+        let name = idn::parse_name(&idn::pasted_name(word)).map_err(|_| unreadable())?.to_string();
+        current = servers.iter().position(|server| server.name == name);
+        if current.is_none() {
+            if servers.len() == usize::from(HOSTS_MAX) {
+                return Err(Problem::TooMany);
+            }
+            current = Some(servers.len());
+            servers.push(NameServer { name, addresses: Vec::new() });
         }
     }
-    if servers.len() > usize::from(HOSTS_MAX) { Err(Problem::TooMany) } else { Ok(servers) }
+    Ok(servers)
 }
 
 /// The name servers in the form.
@@ -107,8 +119,8 @@ pub fn missing(
             Some((_, host)) if !server.addresses.is_empty() && !host.has_addresses(&server.addresses) => {
                 return Ok(Err(other_addresses_error(ctx, &host)?));
             }
-            None if !missing.contains(server) => missing.push(server.clone()),
-            _ => {}
+            None => missing.push(server.clone()),
+            Some(_) => {}
         }
     }
     Ok(Ok(missing))
@@ -144,9 +156,19 @@ pub async fn create_commands(
 mod tests {
     use super::*;
 
+    fn words(text: &str) -> Vec<String> {
+        text.split(' ').map(str::to_owned).collect()
+    }
+
+    #[test]
+    fn a_repeated_name_is_one_server() {
+        let typed = words("ns1.a.test 192.0.2.1 ns2.a.test NS1.a.test. 2001:db8::1 192.0.2.1");
+        let servers: Vec<_> = parse(&typed).unwrap().iter().map(|server| server.to_request(false)).collect();
+        assert_eq!(servers, ["ns1.a.test,192.0.2.1,2001:db8::1", "ns2.a.test"]);
+    }
+
     #[test]
     fn addresses_belong_to_the_name_before_them() {
-        let words = |text: &str| text.split(' ').map(str::to_owned).collect::<Vec<_>>();
         let servers = parse(&words("NS1.a.test. 192.0.2.1 2001:db8::1 ns.aa.test")).unwrap();
         assert_eq!(servers[0].to_request(false), "ns1.a.test,192.0.2.1,2001:db8::1");
         assert_eq!(servers[0].to_request(true), "ns1.a.test");
