@@ -85,3 +85,16 @@ async fn a_registrar_sees_its_notices_but_not_the_other_recipients() {
         assert_shows(&harness, "beta-reader", path, "alpha", false).await;
     }
 }
+
+#[tokio::test]
+async fn a_banner_names_no_system_that_stays_available() {
+    let harness = Harness::new();
+    let harmless = [("start", "2026-01-02T06:00"), ("end", "2026-01-02T07:00"), ("none", "DNS")];
+    complete(&harness, "/maintenance/new", &harmless, "DNS").await;
+    assert_shows(&harness, "alpha-reader", "/domains", "Maintenance of", false).await;
+
+    let outage =
+        [("start", "2026-01-03T06:00"), ("end", "2026-01-03T07:00"), ("full", "EPP"), ("none", "DNS")];
+    complete(&harness, "/maintenance/new", &outage, "DNS").await;
+    assert_shows(&harness, "alpha-reader", "/domains", "Maintenance of EPP is scheduled", true).await;
+}

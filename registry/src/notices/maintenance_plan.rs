@@ -79,9 +79,16 @@ impl MaintenancePlan {
         }
     }
 
-    /// `EPP, RDAP`.
+    /// Whether any system becomes unavailable, if only at times.
+    pub fn has_impact(&self) -> bool {
+        self.systems.iter().any(|system| system.impact != Impact::None)
+    }
+
+    /// `EPP, RDAP`. Systems that stay available are named only if all do.
     pub fn system_names(&self) -> String {
-        self.systems.iter().map(|system| system.name.as_str()).collect::<Vec<_>>().join(", ")
+        let has_impact = self.has_impact();
+        let named = self.systems.iter().filter(|system| !has_impact || system.impact != Impact::None);
+        named.map(|system| system.name.as_str()).collect::<Vec<_>>().join(", ")
     }
 
     pub(super) fn validate(&self) -> Result<(), NoticeError> {

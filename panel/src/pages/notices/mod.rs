@@ -126,12 +126,12 @@ fn find(ctx: &RequestContext, id: u64) -> Option<Maintenance> {
     notices::maintenance_for(&ctx.view, ctx.registrar()).ok()?.into_iter().find(|item| item.id == id)
 }
 
-/// The banners of every page: the first maintenance that is under way, and the next one.
+/// The banners of every page: the first maintenance that is under way, and the next one. One without impact has none.
 pub fn banners(ctx: &RequestContext) -> Vec<Alert> {
     let now = ctx.state_time();
     let all = notices::maintenance_for(&ctx.view, ctx.registrar()).unwrap_or_default();
     let banner = |status: MaintenanceStatus, severity: Severity| {
-        let mut plans = all.iter().map(|item| &item.plan);
+        let mut plans = all.iter().map(|item| &item.plan).filter(|plan| plan.has_impact());
         let plan =
             plans.find(|plan| plan.status(now) == status && plan.start <= now.plus_days(BANNER_DAYS))?;
         let args = [
