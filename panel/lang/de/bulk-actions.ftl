@@ -113,4 +113,5 @@ portfolio-start = Starten
 portfolio-no-registrar = Wählen Sie einen Registrar oder geben Sie die Domains an.
 bulk-left-server-status = Server-Status bleiben bestehen. Ändern Sie sie über ihre Sperre oder ihren Fall.
 bulk-fees-waived = Die Registry erlässt alle Gebühren dieser Sammelaktion.
+undo-fees-waived = Wiederherstellungen sind kostenlos. Erstattungen für die Löschungen und seither fällige Verlängerungen werden berechnet.
 done-bulk-start = Die Massenaktion wurde gestartet. Sie können diese Seite verlassen.

@@ -113,4 +113,5 @@ portfolio-start = Start
 portfolio-no-registrar = Choose a registrar, or list the domains.
 bulk-left-server-status = Server statuses stay. Change them with their hold, lock or case.
 bulk-fees-waived = The registry waives all fees of this bulk action.
+undo-fees-waived = Restores are free. Refunds for the deletions are charged again, and so are renewals that have fallen due since.
 done-bulk-start = The bulk action has started. You can leave this page.

@@ -113,4 +113,5 @@ portfolio-start = Démarrer
 portfolio-no-registrar = Choisissez un bureau d’enregistrement ou indiquez les domaines.
 bulk-left-server-status = Les statuts serveur restent. Modifiez-les par leur suspension, leur verrou ou leur dossier.
 bulk-fees-waived = Le registre ne facture aucuns frais pour cette action groupée.
+undo-fees-waived = Les restaurations sont gratuites. Les remboursements dus aux suppressions sont refacturés, ainsi que les renouvellements échus depuis.
 done-bulk-start = L’action groupée est lancée. Vous pouvez quitter cette page.

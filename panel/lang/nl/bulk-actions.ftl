@@ -113,4 +113,5 @@ portfolio-start = Starten
 portfolio-no-registrar = Kies een registrar of geef de domeinen op.
 bulk-left-server-status = Serverstatussen blijven staan. Wijzig ze via hun blokkade, slot of zaak.
 bulk-fees-waived = De registry scheldt alle kosten van deze bulkactie kwijt.
+undo-fees-waived = Herstel is gratis. Terugbetalingen voor de opheffingen en sindsdien verschuldigde verlengingen worden in rekening gebracht.
 done-bulk-start = De bulkactie is gestart. U kunt deze pagina verlaten.

@@ -104,8 +104,8 @@ async fn own_blocks(
             first.extend(pages::registrar::freeze::review_warning(ctx, &it.handle)?);
         }
         Command::BulkStart(it) => {
-            if it.waives_fees {
-                first.push(Alert::new(Severity::Info, ctx.t("bulk-fees-waived")).into());
+            if let Some(text) = bulk::review::waiver_text(ctx, it) {
+                first.push(Alert::new(Severity::Info, text).into());
             }
             first.extend(bulk::review::selection_card(ctx, it).map(Block::Card));
             if let BulkWork::Contact { old, new, .. } = &it.work {

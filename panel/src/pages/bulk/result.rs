@@ -17,6 +17,7 @@ use crate::{
 use operations::{
     BulkJobDetails, BulkJobView, CancelBulkJob, Query, ShowBulkJob, bulk_job_items, command_title::bulk_job,
 };
+use registry::bulk::BulkStart;
 
 /// How many of the objects that were left the page lists.
 const LISTED_MAX: usize = 100;
@@ -45,7 +46,8 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         changed = Stat { text: ctx.t_args("bulk-progress", &args), ..changed };
     }
     let stats = Block::Stats(vec![changed, review::count(&ctx, "bulk-left", job.left)]);
-    let mut blocks = vec![stats, about_card(&ctx, &job).into()];
+    let order = registry::bulk::by_number(&ctx.view, number)?.ok_or(PageError::NotFound)?.order;
+    let mut blocks = vec![stats, about_card(&ctx, &job, &order).into()];
 
     if job.cancelled {
         blocks.insert(0, Alert::new(Severity::Warn, ctx.t("bulk-cancel-text")).into());
@@ -57,7 +59,6 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     }
 
     // The status and the buttons are among the blocks, so that they are refreshed with the figures.
-    let order = registry::bulk::by_number(&ctx.view, number)?.ok_or(PageError::NotFound)?.order;
     let mut page = Page::new("bulk-actions", title(&ctx, &job))
         .subtitle(command_title::text(&ctx, &bulk_job(&ctx.view, &order.work, ctx.is_staff()), ""))
         .breadcrumb(PATH, ctx.t("menu-bulk-actions"))
@@ -80,7 +81,7 @@ pub async fn cancel(ctx: RequestContext) -> PageResult {
     preview::propose(&ctx, CancelBulkJob { number, reason: String::new() }, dialog, None).await
 }
 
-fn about_card(ctx: &RequestContext, job: &BulkJobView) -> Card {
+fn about_card(ctx: &RequestContext, job: &BulkJobView, order: &BulkStart) -> Card {
     let registrar = job.registrar.as_deref().map(|handle| registrar_link(ctx, handle));
     let text = |id: &str, value: String| Some(Property::new(ctx.t(id), value));
     let properties = [
@@ -89,7 +90,7 @@ fn about_card(ctx: &RequestContext, job: &BulkJobView) -> Card {
         text("who", author_label(ctx, &job.authors.0)),
         job.authors.1.as_ref().and_then(|by| text("decided-by", author_label(ctx, by))),
         text("reason", job.reason.clone()).filter(|_| !job.reason.is_empty()),
-        text("bulk-fees", ctx.t("free-of-charge")).filter(|_| job.waive_fees),
+        review::waiver_text(ctx, order).and_then(|waiver| text("bulk-fees", waiver)),
         text("time", ctx.texts.date_time(job.started.0)),
     ];
 

@@ -36,6 +36,12 @@ pub fn selection_card(ctx: &RequestContext, order: &BulkStart) -> Option<Card> {
     (!properties.is_empty()).then(|| card.section(Section::Properties(properties)))
 }
 
+/// What a job doesn't charge. `None`: it charges the usual fees.
+pub fn waiver_text(ctx: &RequestContext, order: &BulkStart) -> Option<String> {
+    let id = if order.work.kind() == BulkKind::Undo { "undo-fees-waived" } else { "bulk-fees-waived" };
+    order.waives_fees.then(|| ctx.t(id))
+}
+
 pub fn blocks(ctx: &RequestContext, review: &BulkReview) -> Vec<Block> {
     let mut all = summary(ctx, review);
     let state = |group: &BulkGroupView| match group.is_excluded {

@@ -204,7 +204,7 @@ async fn deletions_are_restored_in_bulk_by_staff_or_undone_by_their_registrar() 
     approve(&harness).await;
     run_job(&harness, 1);
     assert_eq!(NAMES.map(is_deleted), [false, true, true]);
-    assert_has(&harness.get(STAFF, "/bulk-actions/1").await, &["the registry waives the fee"]);
+    assert_has(&harness.get(STAFF, "/bulk-actions/1").await, &["waives all fees"]);
 
     undo(&harness, USER, &undo_url, &harness.get(USER, &undo_url).await, "honest").await;
     run_job(&harness, 2);
