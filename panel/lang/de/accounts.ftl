@@ -21,6 +21,7 @@ accounts-saved-authenticator = Ihre neue Authenticator-App ist eingerichtet.
 accounts-saved-passkey = Ihr Passkey ist hinzugefügt.
 accounts-saved-no-passkey = Der Passkey ist entfernt.
 accounts-saved-recovery = Sie haben sich mit einem Wiederherstellungscode angemeldet. Falls Sie Ihre Authenticator-App verloren haben, ersetzen Sie sie jetzt.
+accounts-codes-refused = Jemand mit Ihrem Passwort oder Ihrer Sitzung hat zu viele falsche Codes eingegeben. Codes werden abgelehnt, bis Sie Ihr Passwort ändern, auch die einer neuen Authenticator-App.
 accounts-new-password = Neues Passwort
 accounts-repeat-password = Neues Passwort wiederholen
 accounts-current-password = Aktuelles Passwort

@@ -23,6 +23,7 @@ accounts-saved-authenticator = Your new authenticator app is set up.
 accounts-saved-passkey = Your passkey is added.
 accounts-saved-no-passkey = The passkey is removed.
 accounts-saved-recovery = You signed in with a recovery code. If you lost your authenticator app, replace it now.
+accounts-codes-refused = Somebody with your password or session has entered too many wrong codes. Codes are refused until you change your password, even those of a new authenticator app.
 accounts-new-password = New password
 accounts-repeat-password = Repeat the new password
 accounts-current-password = Current password

@@ -21,6 +21,7 @@ accounts-saved-authenticator = Votre nouvelle application d’authentification e
 accounts-saved-passkey = Votre clé d’accès est ajoutée.
 accounts-saved-no-passkey = La clé d’accès est supprimée.
 accounts-saved-recovery = Vous avez utilisé un code de récupération. Si vous avez perdu votre application d’authentification, remplacez-la maintenant.
+accounts-codes-refused = Quelqu’un qui détient votre mot de passe ou votre session a saisi trop de codes erronés. Les codes sont refusés jusqu’au changement de votre mot de passe, même ceux d’une nouvelle application.
 accounts-new-password = Nouveau mot de passe
 accounts-repeat-password = Répétez le nouveau mot de passe
 accounts-current-password = Mot de passe actuel

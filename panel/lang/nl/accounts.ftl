@@ -21,6 +21,7 @@ accounts-saved-authenticator = Uw nieuwe authenticator-app is ingesteld.
 accounts-saved-passkey = Uw passkey is toegevoegd.
 accounts-saved-no-passkey = De passkey is verwijderd.
 accounts-saved-recovery = U bent ingelogd met een herstelcode. Bent u uw authenticator-app kwijt, vervang die dan nu.
+accounts-codes-refused = Iemand met uw wachtwoord of sessie heeft te veel foute codes ingevoerd. Codes worden geweigerd totdat u uw wachtwoord wijzigt, ook die van een nieuwe authenticator-app.
 accounts-new-password = Nieuw wachtwoord
 accounts-repeat-password = Herhaal het nieuwe wachtwoord
 accounts-current-password = Huidig wachtwoord

@@ -42,8 +42,15 @@ pub fn show(ctx: &RequestContext) -> Result<Page, PageError> {
     let CurrentUser { user, permissions, .. } = ctx.current_user()?;
     let found = sign_in::load(&ctx.view, &user.name)?;
     let mut page = Page::new("me", user.name.clone());
-    if let Some(text) = ctx.texts.find(&format!("accounts-saved-{}", ctx.query.get("saved")), &[]) {
+    let saved = ctx.query.get("saved");
+    // The advice after a recovery code is to replace the app, which doesn't help then.
+    let is_misleading = saved == "recovery" && found.refuses_codes();
+    if !is_misleading && let Some(text) = ctx.texts.find(&format!("accounts-saved-{saved}"), &[]) {
         page = page.block(Alert::new(Severity::Ok, text));
+    }
+    if found.refuses_codes() {
+        let link = Inline::link("/me/password", ctx.t("accounts-change-password"));
+        page = page.block(Alert::new(Severity::Warn, Line::from(ctx.t("accounts-codes-refused")).and(link)));
     }
     let mut object = ObjectPage::new(ctx, page, "/me");
     add_forms(ctx, &mut object, user, &found);
@@ -160,7 +167,11 @@ fn security_card(ctx: &RequestContext, user: &User, found: &SignIn) -> Card {
     let codes = if left < FEW_CODES { Inline::warning(codes) } else { Inline::ok(codes) };
 
     let email = users::email_state(ctx, &user.name, found);
-    let authenticator = is_set(user.totp_secret.is_some());
+    let authenticator = if found.refuses_codes() {
+        Inline::warning(ctx.t("user-codes-refused"))
+    } else {
+        is_set(user.totp_secret.is_some())
+    };
     let rows = vec![
         setting(ctx, "password", is_set(user.password.is_some()), "/me/password", "accounts-change"),
         setting(ctx, "accounts-email", email, "/me/email", "accounts-change"),

@@ -247,7 +247,7 @@ async fn sign_in(harness: &Harness, password: &str, code: &str) -> TestResponse 
 }
 
 #[tokio::test]
-async fn administrators_see_that_codes_are_refused() {
+async fn administrators_and_the_user_see_that_codes_are_refused() {
     let harness = Harness::new();
     with_password(&harness, "support");
     let shown = async || {
@@ -267,6 +267,14 @@ async fn administrators_see_that_codes_are_refused() {
     assert_eq!(shown().await, [true; 3]);
     with_password(&harness, "support");
     assert_eq!(shown().await, [false; 3]);
+
+    for _ in 0..auth::sign_in::WRONG_CODES_MAX {
+        let wrong = auth::sign_in::WrongCodeRecord { user: "auditor".into() };
+        harness.run_ok(&registry::Actor::System, Command::WrongCodeRecord(wrong));
+    }
+    let own = harness.get("auditor", "/me?saved=recovery").await.text;
+    assert!(own.contains("until you change your password") && own.contains("Codes refused"), "{own}");
+    assert!(!own.contains("replace it now"), "{own}");
 }
 
 #[tokio::test(start_paused = true)]
