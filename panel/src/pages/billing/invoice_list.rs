@@ -91,6 +91,13 @@ impl<'c> Documents<'c> {
                 || format!("{} {}", invoice.number, invoice.buyer.name).to_lowercase().contains(&text))
     }
 
+    fn matches(
+        &self,
+        before: Option<InvoiceNumber>,
+    ) -> Box<dyn Iterator<Item = Result<Invoice, PageError>> + '_> {
+        Box::new(self.before(before).filter(move |row| row.as_ref().map_or(true, |one| self.is_match(one))))
+    }
+
     fn list(&self) -> Result<List, PageError> {
         let ctx = self.ctx;
         let query = &self.query;
@@ -99,8 +106,7 @@ impl<'c> Documents<'c> {
             .as_ref()
             .map(|text| InvoiceNumber::parse(text).ok_or(PageError::NotFound))
             .transpose()?;
-        let matches = self.before(from).filter(|row| row.as_ref().map_or(true, |one| self.is_match(one)));
-        let mut all = matches.take(SCAN_MAX + 1).collect::<Result<Vec<_>, _>>()?;
+        let mut all = self.matches(from).take(SCAN_MAX + 1).collect::<Result<Vec<_>, _>>()?;
 
         let is_short = from.is_none() && all.len() <= SCAN_MAX;
         let mut sums = Vec::new();
@@ -237,10 +243,20 @@ pub async fn list(ctx: RequestContext) -> PageResult {
 async fn export(ctx: RequestContext) -> PageResult {
     let header = &["number", "registrar", "issued", "due", "total", "open", "currency", "corrects"];
     let description = query(&ctx).describe();
+    // Once the file has begun, it is too late to refuse a wrong filter.
+    ctx.blocking(|ctx| Documents::new(ctx).map(drop)).await?;
+
     csv_export::stream(ctx, "invoices", &description, header, |ctx, rows| {
         let documents = Documents::new(ctx)?;
         let takes_all = ctx.query.has("all") || !ctx.query.has("pick");
-        for invoice in documents.before(None) {
+        // As in the list, only a short one is sorted.
+        let mut rest = documents.matches(None);
+        let mut first = rest.by_ref().take(SCAN_MAX + 1).collect::<Result<Vec<_>, _>>()?;
+        if first.len() <= SCAN_MAX {
+            documents.sort(&mut first);
+        }
+
+        for invoice in first.into_iter().map(Ok).chain(rest) {
             let invoice = invoice?;
             let number = invoice.number.to_string();
             let is_selected = takes_all || ctx.query.all("pick").any(|picked| picked == number);
@@ -257,7 +273,7 @@ async fn export(ctx: RequestContext) -> PageResult {
                 invoice.currency.to_string(),
                 invoice.corrects.map(|number| number.to_string()).unwrap_or_default(),
             ];
-            if is_selected && documents.is_match(&invoice) && !rows.add(row.map(Into::into).to_vec()) {
+            if is_selected && !rows.add(row.map(Into::into).to_vec()) {
                 break;
             }
         }

@@ -95,7 +95,7 @@ pub(super) fn list_actions(ctx: &RequestContext) -> Vec<ListAction> {
 fn all_matches(ctx: &RequestContext) -> Result<Vec<String>, PageError> {
     let _slot = crate::csv_export::acquire_slot(ctx)?;
     let query = matches::query(ctx);
-    let all = Matches::new(ctx, matches::filter(ctx, &query)?, query.get("sort"))?.first(EDITED_MAX + 1)?;
+    let all = Matches::of_list(ctx, &query)?.first(EDITED_MAX + 1)?;
     if all.len() > EDITED_MAX {
         return Err(PageError::Invalid(ctx.t_args("list-too-many", &[("most", EDITED_MAX.into())])));
     }

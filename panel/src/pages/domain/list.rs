@@ -11,12 +11,11 @@ use crate::{
     page_error::PageError,
     page_response::PageResult,
     pages::registrar,
-    refusal_messages,
     request_context::RequestContext,
     routes::can_open,
 };
 use registry::{
-    DAY_MS, RuleError,
+    DAY_MS,
     audit::daily_usage_counts,
     tld,
     view::{self, DomainFilter, DomainItem, UNVERIFIED},
@@ -61,12 +60,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
 }
 
 fn rows(ctx: &RequestContext, query: &ListQuery) -> Result<List, PageError> {
-    let matches = match Matches::new(ctx, matches::filter(ctx, query)?, query.get("sort")) {
-        Err(RuleError::Refused(refusal)) => {
-            return Err(PageError::Invalid(refusal_messages::refusal_message(ctx.texts, &refusal)));
-        }
-        other => other?,
-    };
+    let matches = Matches::of_list(ctx, query)?;
     let found = matches.page(query)?;
     let empty = match query.describe().is_empty() {
         true => ctx.t("domains-none"),
@@ -198,6 +192,9 @@ fn contact_handles(ctx: &RequestContext, item: &DomainItem) -> Result<[String; 2
 
 /// Sends the selected domains, or else all that match the filter.
 async fn export(ctx: RequestContext, query: ListQuery) -> PageResult {
+    // Once the file has begun, it is too late to refuse a wrong filter.
+    ctx.blocking(|ctx| Matches::of_list(ctx, &matches::query(ctx)).map(drop)).await?;
+
     let filter = matches::filter(&ctx, &query)?;
     let header = &["name", "registrar", "statuses", "created", "expiry", "registrant", "contacts"];
     let description = query.describe();
@@ -224,7 +221,16 @@ async fn export(ctx: RequestContext, query: ListQuery) -> PageResult {
             rows.add(row.map(Into::into).to_vec())
         };
         if ctx.query.has("all") || !ctx.query.has("pick") {
-            Matches::new(ctx, filter, query.get("sort"))?.each(write)?;
+            let matches = Matches::of_list(ctx, &query)?;
+            if let Some(sorted) = matches.sorted(&query)? {
+                for item in sorted {
+                    if !write(item) {
+                        break;
+                    }
+                }
+            } else {
+                matches.each(write)?;
+            }
         } else {
             for name in ctx.query.all("pick").filter(|name| registry::DomainName::parse(name).is_ok()) {
                 let filter = DomainFilter { name: Some(format!("{name}*")), ..filter.clone() };

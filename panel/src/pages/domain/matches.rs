@@ -7,6 +7,7 @@ use super::parse_filter;
 use crate::{
     list_query::{Found, ListQuery, TOTAL_MAX},
     page_error::PageError,
+    refusal_messages::refusal_message,
     request_context::RequestContext,
 };
 use registry::{
@@ -94,6 +95,17 @@ impl<'c> Matches<'c> {
         Ok(Matches { ctx, filter, counted, is_short, index })
     }
 
+    /// The matches of the list's filter.
+    ///
+    /// # Errors
+    /// [`PageError::Invalid`] says what is wrong with the filter.
+    pub fn of_list(ctx: &'c RequestContext, query: &ListQuery) -> Result<Matches<'c>, PageError> {
+        Matches::new(ctx, filter(ctx, query)?, query.get("sort")).map_err(|error| match error {
+            RuleError::Refused(refusal) => PageError::Invalid(refusal_message(ctx.texts, &refusal)),
+            other => other.into(),
+        })
+    }
+
     fn read(&self, from: Option<&str>, max: usize) -> Result<DomainPage, RuleError> {
         let cache = &self.ctx.panel.cache;
         match self.index {
@@ -124,17 +136,25 @@ impl<'c> Matches<'c> {
         Ok(all)
     }
 
+    /// All matches in the list's order. `None`: the index gives the order.
+    pub fn sorted(&self, query: &ListQuery) -> Result<Option<Vec<DomainItem>>, RuleError> {
+        if !self.is_short || matches!(query.get("sort"), "" | "name") {
+            return Ok(None);
+        }
+        let mut all = self.first(TOTAL_MAX)?;
+        match query.sort_key() {
+            "expiry" => all.sort_by_key(|item| item.expiry),
+            "created" => all.sort_by_key(|item| item.created),
+            _ => {}
+        }
+        if query.is_descending() {
+            all.reverse();
+        }
+        Ok(Some(all))
+    }
+
     pub fn page(&self, query: &ListQuery) -> Result<Found<DomainItem>, RuleError> {
-        if self.is_short && !matches!(query.get("sort"), "" | "name") {
-            let mut all = self.first(TOTAL_MAX)?;
-            match query.sort_key() {
-                "expiry" => all.sort_by_key(|item| item.expiry),
-                "created" => all.sort_by_key(|item| item.created),
-                _ => {}
-            }
-            if query.is_descending() {
-                all.reverse();
-            }
+        if let Some(all) = self.sorted(query)? {
             return Ok(query.slice(all));
         }
 

@@ -122,6 +122,23 @@ async fn selections_and_exports_stay_within_the_filter_and_the_registrar() {
 }
 
 #[tokio::test]
+async fn an_export_has_the_order_of_its_list_and_refuses_a_wrong_filter() {
+    let harness = with_domains(3);
+    let first_column = async |url: &str| -> Vec<String> {
+        let file = harness.get("administrator", url).await.text;
+        file.lines().skip(1).map(|line| line.split(',').next().unwrap().replace('"', "")).collect()
+    };
+    assert_eq!(first_column("/domains?as=csv&q=n0&sort=expiry").await, [2, 1, 0].map(name));
+    assert_eq!(first_column("/invoices?as=csv&sort=number").await, ["2026-000001", "2026-000002"]);
+
+    let index = harness.index();
+    let refused = harness.get("administrator", "/domains?as=csv&q=tld:nosuch").await;
+    assert!(refused.status == 422 && refused.text.contains("nosuch"), "{refused:?}");
+    assert_eq!(harness.get("administrator", "/invoices?as=csv&registrar=nosuch").await.status, 404);
+    assert_eq!(harness.index(), index, "the audit log has no export");
+}
+
+#[tokio::test]
 async fn marking_all_as_read_keeps_a_message_that_came_later() {
     let harness = with_domains(80);
     let newest = hidden_field(&harness.get(USER, "/messages?form=read").await, "newest");
