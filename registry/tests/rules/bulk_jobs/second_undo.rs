@@ -12,7 +12,7 @@ use registry::{
     billing::Reconciliation,
     cases::Category,
     contact::{ContactDelete, ContactTransfer},
-    domain::TransferOp,
+    domain::{DomainMove, TransferOp},
     engine::tables::DELEGATION_CHANGES,
     types::authinfo::AuthProof,
 };
@@ -89,6 +89,24 @@ fn a_transfer_with_the_registrants_authinfo_is_listed() {
     fixture.advance(6 * DAY);
     fixture.tick(100);
     assert_eq!(undo_twice(&fixture), ["a.test transfer transferred", "b.test transfer transferred"]);
+}
+
+#[test]
+fn a_thiefs_changes_are_undone_once_the_domain_is_moved_back() {
+    let fixture = registry();
+    let honest = fixture.stored_domain("a.test").ds;
+    fixture.done(&ALPHA, edit_domain("a.test", |it| it.authinfo = Some(strong())));
+    fixture.advance(SECOND);
+    let since = Some(fixture.now());
+    fixture.done(&BETA, request_transfer("a.test"));
+    fixture.done(&ALPHA, transfer("a.test", TransferOp::Approve, AuthProof::Missing, None));
+    fixture.done(&BETA, set_ds("a.test", 666));
+    fixture.done(&staff(), Command::DomainMove(DomainMove { name: "a.test".into(), to: "alpha".into() }));
+
+    let selection = ChangeSelection { since, registrar: BETA.registrar(), ..ChangeSelection::default() };
+    let work = BulkWork::Undo { selection, excluded: Vec::new() };
+    assert_eq!(run(&fixture, &staff(), order(&fixture, work)).1, NOTHING);
+    assert_eq!(fixture.stored_domain("a.test").ds, honest);
 }
 
 #[test]
