@@ -148,3 +148,18 @@ async fn the_domain_list_uses_or_refuses_each_term() {
         assert_has(&harness.get("support", &format!("/domains?q={query}")).await, &[expected]);
     }
 }
+
+#[tokio::test]
+async fn a_word_finds_the_domains_that_begin_with_it_and_then_those_that_contain_it() {
+    let harness = Harness::new();
+    for (name, sponsor) in
+        [("a-dental.example", "alpha"), ("dental.example", "alpha"), ("b-dental.example", "beta")]
+    {
+        harness.operate(Harness::create_domain(name, sponsor));
+    }
+
+    let page = harness.get("alpha-owner", "/search?q=dental").await.text;
+    let links = page.split("href=\"/domains/").skip(1).filter_map(|rest| rest.split('"').next());
+    let names: Vec<_> = links.filter(|name| name.ends_with("dental.example")).collect();
+    assert_eq!(names, ["dental.example", "a-dental.example"]);
+}

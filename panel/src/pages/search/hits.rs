@@ -18,7 +18,7 @@ use registry::{
     auth::approval,
     billing, cases, registrar, tld,
     types::idn,
-    view::{self, DomainFilter, paged_lists},
+    view::{self, DomainFilter, DomainItem, paged_lists},
 };
 use std::{cell::Cell, collections::BTreeSet, net::IpAddr};
 
@@ -53,7 +53,7 @@ pub struct HitGroup {
 pub struct Limits {
     /// Of each kind.
     pub hits: usize,
-    /// Whether the references of all older cases, invoices and payments are searched too.
+    /// Whether the references of all older cases, invoices and payments are searched too, and the inside of domain names.
     pub has_all_references: bool,
     /// Whether all older cases and approvals are read, which the user has to ask for.
     pub has_older: bool,
@@ -136,6 +136,12 @@ pub fn list_url(text: &str) -> String {
     format!("/search?as=list&q={}", percent_encode(text))
 }
 
+/// The filter for the domains that contain a plain word. One or two characters are part of too many names.
+pub fn anywhere_pattern(text: &str) -> Option<String> {
+    let is_word = text.len() > 2 && text.chars().all(|c| c.is_alphanumeric() || c == '-');
+    is_word.then(|| format!("*{text}*"))
+}
+
 impl Search<'_> {
     fn is_in(&self, words: &str) -> bool {
         words.to_lowercase().contains(&self.lowercase)
@@ -191,15 +197,31 @@ impl Search<'_> {
         }
 
         let filter = DomainFilter { registrar: sponsor.or(typed.registrar), ..typed };
-        let found = view::domains(&ctx.view, &ctx.panel.cache, &filter, None, self.limits.hits);
-        self.has_stopped.set(found.as_ref().is_ok_and(|page| page.next.is_some()));
-        let hits = found.iter().flat_map(|page| &page.domains).map(|item| Hit {
+        let mut found = self.domains_matching(&filter);
+        // Names that begin with a word come first, and have an index. Finding the others is too slow for suggestions.
+        if found.len() < self.limits.hits
+            && self.limits.has_all_references
+            && let Some(pattern) = anywhere_pattern(self.text)
+        {
+            let mut others = self.domains_matching(&DomainFilter { name: Some(pattern), ..filter });
+            others.retain(|item| !found.contains(item));
+            found.extend(others);
+        }
+
+        let hits = found.iter().take(self.limits.hits).map(|item| Hit {
             href: domain::path(item.name.as_str()),
             name: domain::unicode(&item.name),
             hint: pages::registrar::name_of(ctx, &item.registrar),
             status: domain::status_in_list(ctx, &item.name).into(),
         });
         Ok(hits.collect())
+    }
+
+    /// A filter that names something unknown matches nothing.
+    fn domains_matching(&self, filter: &DomainFilter) -> Vec<DomainItem> {
+        let found = view::domains(&self.ctx.view, &self.ctx.panel.cache, filter, None, self.limits.hits);
+        self.has_stopped.set(found.as_ref().is_ok_and(|page| page.next.is_some()));
+        found.map(|page| page.domains).unwrap_or_default()
     }
 
     fn applications(&self) -> Hits {

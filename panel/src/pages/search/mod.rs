@@ -120,7 +120,9 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     }
 
     for tab in unfinished {
-        page = page.block(unfinished_alert(&ctx, tab, format!("/{tab}?q={}", percent_encode(text))));
+        let pattern = hits::anywhere_pattern(text).filter(|_| tab == "domains");
+        let filter = percent_encode(pattern.as_deref().unwrap_or(text));
+        page = page.block(unfinished_alert(&ctx, tab, format!("/{tab}?q={filter}")));
     }
     if commands.next.is_some() || commands.gaps.iter().any(|gap| gap.until.is_none()) {
         page = page.block(unfinished_alert(&ctx, "epp", log_url));
