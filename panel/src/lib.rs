@@ -18,6 +18,7 @@ pub mod i18n;
 mod inbox;
 mod layout;
 mod list_query;
+mod mail_delay;
 mod page_error;
 mod page_response;
 mod pages;

@@ -245,6 +245,7 @@ registry-lock-contact = Lock contact
 registry-lock-new-contact = New lock contact
 registry-lock-request = Request
 registry-lock-waits = Waiting for lock contacts until { $time }: { $change }. Confirmations missing: { $n }.
+registry-lock-waits-for-mail = The email to the lock contacts isn’t sent yet, so they can’t confirm: { $change }.
 registry-lock-change-lock = Lock the domain
 registry-lock-change-unlock = { $n ->
     [one] Unlock the domain for 1 minute

@@ -245,6 +245,7 @@ registry-lock-contact = Lockcontact
 registry-lock-new-contact = Nieuw lockcontact
 registry-lock-request = Verzoek
 registry-lock-waits = Wacht tot { $time } op de lockcontacten: { $change }. Ontbrekende bevestigingen: { $n }.
+registry-lock-waits-for-mail = De e-mail aan de lockcontacten is nog niet verstuurd, dus zij kunnen niet bevestigen: { $change }.
 registry-lock-change-lock = Domein vergrendelen
 registry-lock-change-unlock = { $n ->
     [one] Domein 1 minuut ontgrendelen

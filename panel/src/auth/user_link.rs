@@ -11,6 +11,7 @@ use crate::{
     auth::security_events::record_invalid_link,
     components::{Block, Form, Inline, Line, Page},
     forms::{Text, form},
+    mail_delay,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     request_context::RequestContext,
@@ -159,6 +160,8 @@ pub async fn request_reset(ctx: RequestContext) -> PageResult {
             line.finish(&services.backend.execute(command, Actor::System, svtrid).await);
         });
     }
-    let page = Page::new("door", ctx.t("accounts-check-mail")).subtitle(ctx.t("accounts-reset-sent"));
+    let page = Page::new("door", ctx.t("accounts-check-mail"))
+        .subtitle(ctx.t("accounts-reset-sent"))
+        .alert(mail_delay::alert(&ctx)?);
     Ok(page.subtitle(ctx.t("accounts-reset-no-mail")).subtitle(back_to_sign_in(&ctx)).into())
 }

@@ -267,8 +267,10 @@ impl Page {
 
     /// Puts an alert above all blocks.
     #[must_use]
-    pub fn alert(mut self, alert: Alert) -> Page {
-        self.blocks.insert(0, alert.into());
+    pub fn alert(mut self, alert: impl Into<Option<Alert>>) -> Page {
+        if let Some(alert) = alert.into() {
+            self.blocks.insert(0, alert.into());
+        }
         self
     }
 

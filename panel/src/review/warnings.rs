@@ -1,10 +1,11 @@
 //! What a review says of domains: which stop working, which others depend on them, what is lost for good, and what
-//! restores would cost.
+//! restores would cost. It also says if the change's mail would wait.
 
 use super::effect_cards::format_amounts;
 use crate::{
     components::{Alert, Block, Line, Severity},
     i18n::format_count,
+    mail_delay,
     page_error::PageError,
     pages,
     request_context::RequestContext,
@@ -45,6 +46,10 @@ pub fn alerts<'p>(
     ctx: &RequestContext,
     previews: impl IntoIterator<Item = &'p CommandPreview>,
 ) -> Result<Vec<Block>, PageError> {
+    let previews: Vec<&CommandPreview> = previews.into_iter().collect();
+    let sends_mail = previews.iter().any(|preview| preview.sends_mail);
+    let delay = mail_delay::alert(ctx)?.filter(|_| sends_mail);
+
     let mut found = Consequences::default();
     for (name, loss) in previews.into_iter().flat_map(|preview| &preview.losses) {
         match loss {
@@ -57,7 +62,7 @@ pub fn alerts<'p>(
     }
 
     let dependents = dependents_alerts(ctx, [&found.stopped, &found.purged, &found.lost, &found.restorable])?;
-    Ok(dependents.into_iter().chain(found.into_alerts(ctx)).collect())
+    Ok(dependents.into_iter().chain(found.into_alerts(ctx)).chain(delay.map(Block::Alert)).collect())
 }
 
 /// Warns of what stays as it is: statuses that staff remove but that have another cause, and registered names that are

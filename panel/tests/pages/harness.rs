@@ -122,6 +122,7 @@ struct Options<'a> {
     cluster: Option<&'a ClusterStatus>,
     command_log: Option<&'a LogSearcher>,
     has_resolver: bool,
+    has_mail_server: bool,
     load: Option<&'a ClusterLoad>,
     is_sandbox: bool,
     is_empty: bool,
@@ -167,6 +168,10 @@ impl Harness {
         Harness::build(PanelMemory::default(), Options { has_resolver: true, ..Options::default() })
     }
 
+    pub fn with_mail_server() -> Harness {
+        Harness::build(PanelMemory::default(), Options { has_mail_server: true, ..Options::default() })
+    }
+
     /// Without TLDs and registrars. Its only user is `administrator`.
     pub fn empty() -> Harness {
         Harness::build(PanelMemory::default(), Options { is_empty: true, ..Options::default() })
@@ -189,6 +194,7 @@ impl Harness {
     fn build(memory: PanelMemory, options: Options<'_>) -> Harness {
         let mut node = FakeNode {
             has_resolver: options.has_resolver,
+            mail_server: options.has_mail_server.then(|| "mx.example".to_owned()),
             load: options.load.cloned().unwrap_or_default(),
             ..single_node()
         };

@@ -10,6 +10,7 @@ use crate::{
     forms::{Optional, Text, form},
     i18n::Texts,
     layout::object_page::ObjectPage,
+    mail_delay,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     request_context::{CurrentUser, RequestContext},
@@ -47,6 +48,9 @@ pub fn show(ctx: &RequestContext) -> Result<Page, PageError> {
     let is_misleading = saved == "recovery" && found.refuses_codes();
     if !is_misleading && let Some(text) = ctx.texts.find(&format!("accounts-saved-{saved}"), &[]) {
         page = page.block(Alert::new(Severity::Ok, text));
+    }
+    if saved == "email" {
+        page = page.alert(mail_delay::alert(ctx)?);
     }
     if found.refuses_codes() {
         let link = Inline::link("/me/password", ctx.t("accounts-change-password"));

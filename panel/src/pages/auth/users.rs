@@ -11,6 +11,7 @@ use crate::{
     history::History,
     i18n::Texts,
     layout::object_page::ObjectPage,
+    mail_delay,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     request_context::RequestContext,
@@ -226,7 +227,10 @@ async fn invitation_card(ctx: &RequestContext, name: &str) -> Result<Option<Card
         return Ok(None);
     }
 
-    let card = Card::new("invitation", ctx.t("accounts-invitation"));
+    let mut card = Card::new("invitation", ctx.t("accounts-invitation"));
+    if let Some(delay) = mail_delay::alert(ctx)?.filter(|_| invitation.is_mailed) {
+        card = card.section(delay.line);
+    }
     let Some(secret_path) = invitation.path else {
         return Ok(Some(
             card.section(Line::from(ctx.t_args("accounts-invitation-only-mailed", &[("name", name.into())]))),

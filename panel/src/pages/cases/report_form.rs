@@ -4,6 +4,7 @@ use super::{categories, title};
 use crate::{
     components::{Card, Form, Inline, Line, Page, Section},
     forms::{Email, Text, form},
+    mail_delay,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     request_context::RequestContext,
@@ -97,7 +98,9 @@ pub async fn create(ctx: RequestContext) -> PageResult {
     // Only valid reports count towards the limit, so correcting the form costs nothing.
     ctx.panel.memory.abuse_throttle.ensure_admitted(ctx.peer)?;
 
-    let next = if report.reporter.is_some() { "abuse-report-mailed" } else { "abuse-report-keep" };
+    let wants_mail = report.reporter.is_some();
+    let delay = mail_delay::alert(&ctx)?.filter(|_| wants_mail);
+    let next = if wants_mail && delay.is_none() { "abuse-report-mailed" } else { "abuse-report-keep" };
     let number = match ctx.submit(Command::DomainCaseOpen(Box::new(report)), Actor::System).await? {
         Ok(Reply::CaseOpened { number }) => number,
         Ok(other) => return Err(PageError::Internal(format!("unexpected reply to a report: {other:?}"))),
@@ -112,5 +115,5 @@ pub async fn create(ctx: RequestContext) -> PageResult {
     let receipt = Card::new("receipt", ctx.t("abuse-report-receipt"))
         .section(Section::Lead(Inline::Strong(title(&ctx, number)).into()))
         .section(Line::from(ctx.t(next)));
-    Ok(Page::new("", ctx.t("abuse-report-thanks")).wide().block(receipt).into())
+    Ok(Page::new("", ctx.t("abuse-report-thanks")).wide().alert(delay).block(receipt).into())
 }

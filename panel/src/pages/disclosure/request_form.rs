@@ -5,6 +5,7 @@ use crate::{
     auth::security_events::record_invalid_link,
     components::{Alert, Card, Field, Form, Inline, Line, Page, Property, Section, Severity},
     forms::{self, Checkbox, Email, Options, Text, form},
+    mail_delay,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     pages::domain::unicode,
@@ -215,6 +216,7 @@ pub async fn create(ctx: RequestContext) -> PageResult {
     Ok(Page::new("", ctx.t("ask-sent-title"))
         .wide()
         .subtitle(sent)
+        .alert(mail_delay::alert(&ctx)?)
         .block(code.section(Line::from(ctx.t("ask-code-text"))))
         .into())
 }

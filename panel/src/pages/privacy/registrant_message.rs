@@ -3,6 +3,7 @@
 use crate::{
     components::{Form, Page},
     forms::{Email, Text, form},
+    mail_delay,
     page_error::PageError,
     page_response::PageResult,
     pages::{
@@ -66,5 +67,9 @@ pub async fn send(ctx: RequestContext) -> PageResult {
     }
 
     let sent = ctx.t_args("contact-form-sent", &[("name", unicode(&name).into())]);
-    Ok(Page::new("", ctx.t("contact-form-sent-title")).wide().subtitle(sent).into())
+    Ok(Page::new("", ctx.t("contact-form-sent-title"))
+        .wide()
+        .subtitle(sent)
+        .alert(mail_delay::alert(&ctx)?)
+        .into())
 }

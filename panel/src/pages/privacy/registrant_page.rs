@@ -5,6 +5,7 @@ use crate::{
     auth::security_events::record_invalid_link,
     components::{Alert, Button, Card, Cell, Column, Form, Inline, Line, Page, Section, Severity, Table},
     forms::{Text, form},
+    mail_delay,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     pages::{
@@ -64,7 +65,11 @@ pub async fn send_link(ctx: RequestContext) -> PageResult {
 
     ctx.panel.memory.registrant_link_throttle.ensure_admitted(ctx.peer)?;
     submit(&ctx, Command::RegistrantLinkRequest(RegistrantLinkRequest { name })).await??;
-    Ok(Page::new("", ctx.t("own-data-sent")).wide().subtitle(ctx.t("own-data-sent-text")).into())
+    Ok(Page::new("", ctx.t("own-data-sent"))
+        .wide()
+        .subtitle(ctx.t("own-data-sent-text"))
+        .alert(mail_delay::alert(&ctx)?)
+        .into())
 }
 
 /// Changes nothing, because mail filters open links too.

@@ -12,6 +12,7 @@ use crate::{
     i18n::group_digits,
     layout::object_page::ObjectPage,
     list_query::ListQuery,
+    mail_delay,
     page_error::PageError,
     page_response::PageResult,
     pages,
@@ -153,10 +154,14 @@ async fn page(ctx: &RequestContext) -> Result<(DomainName, Page), PageError> {
             ("n", (request.missing as u64).into()),
             ("time", ctx.texts.date_time(request.until.0).into()),
         ];
-        page = page.banner(Banner::new(
+        let stored = registry_lock::by_name(&ctx.view, &name)?.and_then(|lock| lock.request);
+        let is_unsent = stored.is_some_and(|request| request.is_mail_unsent)
+            || ctx.panel.services.control.mail_server().is_none();
+        let id = if is_unsent { "registry-lock-waits-for-mail" } else { "registry-lock-waits" };
+        page = page.alert(mail_delay::alert(ctx)?).banner(Banner::new(
             Severity::Info,
             change_text(ctx, &request.change, request.minutes),
-            ctx.t_args("registry-lock-waits", &args),
+            ctx.t_args(id, &args),
         ));
     }
 

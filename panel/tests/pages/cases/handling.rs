@@ -1,11 +1,12 @@
 //! The abuse form, what registrars see of a case, and a registry lock from its request to its confirmation.
 
-use crate::harness::{Harness, TestResponse, hidden_field, user_with_role};
+use crate::harness::{Harness, TestResponse, assert_has, assert_lacks, hidden_field, user_with_role};
 use operations::{Context, Query, ShowApproval};
 use registry::{
     Actor, Command, DomainName,
     auth::Role,
     cases,
+    mail::outbox::{self, MailAdvance},
     registry_lock::{self, LockAction, RegistryLockAct},
     verification::{LinkPurpose, SignedLink},
 };
@@ -114,6 +115,7 @@ async fn a_lock_contact_confirms_with_the_link_of_one_request() {
     assert_eq!(harness.post(&alpha, path, &[("do", "request"), ("people", "ada")]).await.status, 422);
     confirm(&harness, &alpha, path, &[("do", "request"), ("people", "Ada <ada@bank.example>")]).await;
     assert_eq!(lock().addresses.len(), 1, "a bulk action must recognize the address");
+    assert_has(&harness.get(&alpha, path).await, &["isn’t sent yet"]);
     let first = link();
     assert_eq!((harness.get("", &first).await.status, lock().since), (200, None));
     assert_eq!(harness.post("", &first, &[("answer", "confirm")]).await.status, 200);
@@ -282,5 +284,29 @@ async fn a_redirect_tells_the_registrant_unless_a_court_has_ordered_it() {
         let review = harness.post("abuse", "/cases/1/act", &fields).await;
         assert_eq!(review.status, 200, "{}", review.text);
         assert_eq!(review.text.contains("Notify by email"), is_told, "{}", review.text);
+    }
+}
+
+#[tokio::test]
+async fn pages_promise_no_mail_while_it_waits() {
+    const PROMISE: &str = "also get it by email";
+    let reporter = [("email", "rita@example.net")];
+    let harness = Harness::with_mail_server();
+    assert_has(&report(&harness, &reporter).await, &[PROMISE]);
+
+    let next = outbox::load_cursor(&harness.view()).unwrap().next;
+    let failure = MailAdvance { from: next, to: next, server_error: Some("mx.example is silent".into()) };
+    harness.run_ok(&Actor::System, Command::MailAdvance(failure));
+
+    for (harness, delay) in [(harness, "Email is delayed"), (Harness::new(), "doesn’t send email yet")] {
+        let receipt = report(&harness, &reporter).await;
+        assert_has(&receipt, &[delay]);
+        assert_lacks(&receipt, &[PROMISE, "mx.example"]);
+
+        let path = "/domains/alpha-name.test/registry-lock";
+        let request = [("do", "request"), ("people", "Ada <ada@bank.example>")];
+        assert_has(&harness.post("alpha-owner", path, &request).await, &[delay]);
+        confirm(&harness, "alpha-owner", path, &request).await;
+        assert_has(&harness.get("alpha-owner", path).await, &[delay]);
     }
 }

@@ -38,6 +38,7 @@ pub struct CommandPreview {
     pub reserved: Vec<(RegistrarId, Money)>,
     /// The numbers of the registrars that would get a message.
     pub notices: Vec<RegistrarId>,
+    pub sends_mail: bool,
     pub losses: BTreeSet<(DomainName, DomainLoss)>,
     /// What would stop a registrar, if the command is staff's.
     pub overrides: Vec<auth::overrides::Override>,
@@ -165,6 +166,7 @@ impl PreviewDraft {
             entries: Vec::new(),
             reserved: self.held(&parties)?.into_iter().filter_map(difference).collect(),
             notices: Vec::new(),
+            sends_mail: false,
             losses: BTreeSet::new(),
             overrides: Vec::new(),
             shortfalls: Vec::new(),
@@ -178,6 +180,7 @@ impl PreviewDraft {
                 Event::LedgerEntry(entry) => found.entries.push(*entry),
                 Event::Notice { to, .. } => found.notices.push(to),
                 Event::Broadcast { to, .. } => found.notices.extend(to),
+                Event::Mail(_) => found.sends_mail = true,
                 other => found.objects.extend(diff_event(&self.tx, &other)?),
             }
         }
