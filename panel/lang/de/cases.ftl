@@ -245,7 +245,7 @@ registry-lock-contact = Lock-Kontakt
 registry-lock-new-contact = Neuer Lock-Kontakt
 registry-lock-request = Antrag
 registry-lock-waits = Wartet bis { $time } auf die Lock-Kontakte: { $change }. Fehlende Bestätigungen: { $n }.
-registry-lock-waits-for-mail = Die E-Mail an die Sperrkontakte ist noch nicht versendet, daher können sie nicht bestätigen: { $change }.
+registry-lock-waits-for-mail = Die E-Mail an die Lock-Kontakte ist noch nicht versendet, daher können sie nicht bestätigen: { $change }.
 registry-lock-change-lock = Domain sperren
 registry-lock-change-unlock = { $n ->
     [one] Domain für 1 Minute entsperren

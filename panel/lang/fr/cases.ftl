@@ -245,7 +245,7 @@ registry-lock-contact = Contact de verrouillage
 registry-lock-new-contact = Nouveau contact de verrouillage
 registry-lock-request = Demande
 registry-lock-waits = En attente des contacts de verrouillage jusqu’au { $time } : { $change }. Confirmations manquantes : { $n }.
-registry-lock-waits-for-mail = L’e-mail aux contacts du verrou n’est pas encore envoyé, ils ne peuvent donc pas confirmer : { $change }.
+registry-lock-waits-for-mail = L’e-mail aux contacts de verrouillage n’est pas encore envoyé, ils ne peuvent donc pas confirmer : { $change }.
 registry-lock-change-lock = Verrouiller le domaine
 registry-lock-change-unlock = { $n ->
     [one] Déverrouiller le domaine pendant { $n } minute

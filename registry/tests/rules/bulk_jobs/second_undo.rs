@@ -94,12 +94,12 @@ fn a_transfer_with_the_registrants_authinfo_is_listed() {
 #[test]
 fn a_thiefs_changes_are_undone_once_the_domain_is_moved_back() {
     let fixture = registry();
-    let honest = fixture.stored_domain("a.test").ds;
     fixture.done(&ALPHA, edit_domain("a.test", |it| it.authinfo = Some(strong())));
     fixture.advance(SECOND);
     let since = Some(fixture.now());
     fixture.done(&BETA, request_transfer("a.test"));
     fixture.done(&ALPHA, transfer("a.test", TransferOp::Approve, AuthProof::Missing, None));
+    let honest = fixture.stored_domain("a.test").ds;
     fixture.done(&BETA, set_ds("a.test", 666));
     fixture.done(&staff(), Command::DomainMove(DomainMove { name: "a.test".into(), to: "alpha".into() }));
 
