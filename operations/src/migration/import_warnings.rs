@@ -12,7 +12,9 @@ use registry::{
     domain::{Domain, DomainStage},
     engine::event::BillableService,
     host, idn,
-    import::{ImportItem, ImportedDomain, ImportedHost, ImportedLabel, ImportedRgpStatus, Provenance},
+    import::{
+        ImportItem, ImportedDomain, ImportedHost, ImportedLabel, ImportedRgpStatus, Provenance, is_omission,
+    },
     tld::{self, AtExpiry, NOTE_MAX, NameLocation, Policy},
     types::{authinfo::NewAuthInfo, dnssec::Ds, epp_status::Status, transfer::TransferStatus},
 };
@@ -128,7 +130,7 @@ fn for_provenance(provenance: &Provenance, at: Timestamp, is_expired: bool) -> V
 fn for_label(view: &View, label: &ImportedLabel, at: Timestamp) -> Result<Vec<Note>, ApiError> {
     let Ok(name) = DomainName::parse(&label.name) else { return Ok(Vec::new()) };
     let NameLocation::Registrable { tld, .. } = tld::locate(view, &name)? else { return Ok(Vec::new()) };
-    let old = tld::label_entry_by_id(view, tld.id, name.label())?;
+    let old = tld::label_entry_by_id(view, tld.id, name.label())?.filter(|old| !is_omission(old));
     let class = label.class.as_deref().filter(|class| *class != billing::STANDARD);
     let conflicts = old.as_ref().is_some_and(|old| {
         let state = label.kind.is_some() && label.kind != old.kind && old.kind.is_some();

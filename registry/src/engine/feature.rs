@@ -297,6 +297,9 @@ features! {
         "Lifting a freeze with a new password ends webhooks, authInfo and users' credentials, and earlier transfers need an approval.";
     SuspensionPausesTokens = 10, "An API token doesn't work while the user who made it is suspended.";
     ReservationsKeepNotes = 10, "A name that is reserved or blocked without a note keeps the note that it has.";
+    ImportsReplaceOmissions = 10,
+        "The reservation of a name that an import left out ends when a later import brings the name. It never changes \
+         another reservation.";
     OperationsNamesReserved = 10, "With `icann = true`, the names nic, rdds, whois and www are reserved for staff.";
     ServiceNamesReserved = 10, "The leader stores the host names of its `cluster.toml`, and only staff can register their domains.";
     PublicSettings = 10, "The terms, the query rates, the form of DAS and the permission for drills are stored, not read from files.";

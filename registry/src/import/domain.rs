@@ -5,7 +5,7 @@ use super::{
     batch::invalid,
     expired_stage,
     provenance::ResolvedProvenance,
-    reserved_name::priced_class,
+    reserved_name::{end_omission, priced_class},
     resolver::{ASSUMED_ID, Resolver},
 };
 use crate::{
@@ -185,6 +185,7 @@ impl ImportedDomain {
         resolved.reserve_roid(ctx);
         new.id = DomainId(ctx.next_id());
         write(ctx, &name, None, Some(&mut new))?;
+        end_omission(ctx, &tld, name.label())?;
         if let Some(table) = &self.idn_table {
             idn::sync_label(ctx, tld.id, name.label(), Some(table))?;
         }

@@ -33,7 +33,7 @@ pub use progress::{ImportBlocker, ImportMark, ImportProgress, ImportStep, StepRe
 pub use provenance::{DomainOrigin, ImportedTransfer, Provenance};
 pub use record_export::ExportBegin;
 pub use registrar::ImportedRegistrar;
-pub use reserved_name::ImportedLabel;
+pub use reserved_name::{ImportedLabel, OMISSION_NOTE, is_omission};
 
 use crate::{
     HostId,

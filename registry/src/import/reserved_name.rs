@@ -1,4 +1,4 @@
-//! Names that another registry reserved, blocked or priced as premium.
+//! Names that another registry reserved, blocked or priced as premium, and those that an import left out.
 
 use super::{batch::invalid, resolver::Resolver};
 use crate::{
@@ -14,6 +14,15 @@ use crate::{
 };
 use serde::{Deserialize, Serialize};
 use storage::Read;
+
+/// Begins the note of a name that is reserved because an import left it out. With another note, the reservation is
+/// staff's own, and outlasts later imports.
+pub const OMISSION_NOTE: &str = "Left out by an import: ";
+
+/// Whether a name is reserved only because an import left it out.
+pub fn is_omission(entry: &LabelEntry) -> bool {
+    entry.kind == Some(ReservationType::Reserved) && entry.note.starts_with(OMISSION_NOTE)
+}
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ImportedLabel {
@@ -57,6 +66,17 @@ impl ImportedLabel {
             return Ok(tld::put_label_entry(ctx, &key, None, &new)?);
         };
 
+        if Feature::ImportsReplaceOmissions.is_on(ctx)? {
+            let is_replaceable = is_omission(&old) || old.kind.is_none() && is_omission(&new);
+            if is_replaceable && new.kind.is_some() {
+                let replacement = LabelEntry { class: old.class.clone().or(new.class), ..new };
+                return Ok(tld::put_label_entry(ctx, &key, Some(old), &replacement)?);
+            }
+            if is_omission(&new) {
+                return Ok(());
+            }
+        }
+
         if !Feature::ImportMergesLabels.is_on(ctx)? {
             return Ok(());
         }
@@ -68,6 +88,21 @@ impl ImportedLabel {
         };
         Ok(tld::put_label_entry(ctx, &key, Some(old), &merged)?)
     }
+}
+
+/// Ends the reservation that a name got when an earlier import left it out. It would outlast the domain otherwise.
+pub(super) fn end_omission(ctx: &mut RuleContext<'_>, tld: &Tld, label: &str) -> Result<(), RuleError> {
+    let key = (tld.id, label.to_owned());
+    let is_omitted = ctx.get(&LABEL_ENTRY, &key)?.is_some_and(|entry| is_omission(&entry));
+    if !is_omitted || !Feature::ImportsReplaceOmissions.is_on(ctx)? {
+        return Ok(());
+    }
+
+    // A list that is being applied may change the entry.
+    tld::write_pending(ctx, &key)?;
+    let Some(old) = ctx.get(&LABEL_ENTRY, &key)?.filter(is_omission) else { return Ok(()) };
+    let new = LabelEntry { kind: None, note: String::new(), ..old.clone() };
+    Ok(tld::put_label_entry(ctx, &key, Some(old), &new)?)
 }
 
 /// A price class as it is stored: `None` is `standard`. The TLD must have prices for any other.
