@@ -217,6 +217,11 @@ impl RecordSource {
         self.completion.iter().flat_map(|(view, _)| &view.zones.apexes)
     }
 
+    /// The names that have records in those zones. Some come more than once.
+    pub fn zone_owners(&self) -> impl Iterator<Item = &str> {
+        self.completion.iter().flat_map(|(view, _)| view.zones.owners())
+    }
+
     /// Whether one of those zones delegates a name.
     pub fn is_delegated(&self, name: &str) -> bool {
         self.completion.as_ref().is_some_and(|(view, _)| view.zones.position(name).is_some())

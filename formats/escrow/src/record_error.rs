@@ -6,7 +6,10 @@ use std::fmt;
 /// What is wrong with an object or one of its values. Where there is a remedy, the message names it.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RecordError {
-    /// Another error, after the name of its object, column or row.
+    /// Another error, after the name of its object.
+    #[error("{name}: {inner}")]
+    Object { name: String, inner: Box<RecordError> },
+    /// Another error, after the name of its column or row.
     #[error("{context}: {inner}")]
     Context { context: String, inner: Box<RecordError> },
     #[error("{}", .0.message)]
@@ -80,6 +83,15 @@ pub enum RecordError {
 }
 
 impl RecordError {
+    /// The object's name as it is written, or the whole row if its cells can't be told apart.
+    pub fn text_with_name(&self) -> Option<&str> {
+        match self {
+            RecordError::Object { name, .. } => Some(name),
+            RecordError::Row(error) => error.row_text.as_deref(),
+            _ => None,
+        }
+    }
+
     pub(crate) fn context(self, context: impl fmt::Display) -> RecordError {
         RecordError::Context { context: context.to_string(), inner: Box::new(self) }
     }
@@ -87,7 +99,7 @@ impl RecordError {
     /// Puts the object's name before the error, if it has one.
     pub(crate) fn in_object(self, name: Option<&str>) -> RecordError {
         match name {
-            Some(name) => self.context(sanitize(name)),
+            Some(name) => RecordError::Object { name: sanitize(name), inner: Box::new(self) },
             None => self,
         }
     }

@@ -13,11 +13,19 @@ pub struct Error {
     pub is_fatal: bool,
     /// The file is not in the encoding in which it was read.
     pub is_wrong_encoding: bool,
+    /// What the refused row has, so that a caller can tell what it loses. It is for no message.
+    pub row_text: Option<Box<str>>,
 }
 
 impl Error {
     pub(crate) fn in_file(message: impl Into<String>) -> Error {
-        Error { line: None, message: message.into(), is_fatal: true, is_wrong_encoding: false }
+        Error {
+            line: None,
+            message: message.into(),
+            is_fatal: true,
+            is_wrong_encoding: false,
+            row_text: None,
+        }
     }
 
     pub(crate) fn fatal(line: u64, message: impl Into<String>) -> Error {
@@ -27,6 +35,10 @@ impl Error {
     /// An error in one row.
     pub fn in_row(line: u64, message: impl Into<String>) -> Error {
         Error { is_fatal: false, ..Error::fatal(line, message) }
+    }
+
+    pub(crate) fn with_row_text(self, text: &str) -> Error {
+        Error { row_text: Some(text.into()), ..self }
     }
 }
 

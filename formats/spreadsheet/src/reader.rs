@@ -196,7 +196,7 @@ impl<'a> TableReader<'a> {
         if may_be_comment && !record.quoted[0] && is_comment(&record.cells[0]) {
             let message =
                 "the # can begin a comment or a value here: remove the line, or put quotes around the value";
-            return Err(Error::in_row(line, message));
+            return Err(record.refused(Error::in_row(line, message)));
         }
 
         let is_literal = |at: usize, header: &[String]| {
@@ -207,20 +207,24 @@ impl<'a> TableReader<'a> {
         // A line break in a value may come from a stray quote that swallowed the following rows.
         if !self.is_sheet && record.cells.iter().enumerate().any(has_break) {
             let min = if self.allows_short_rows() { self.layout.required() } else { width };
-            record.check_quotes(self.format.separator, min)?;
+            record.check_quotes(self.format.separator, min).map_err(|error| record.refused(error))?;
             self.note(line, Recurring::MultilineValue);
         }
-        self.check_width(&mut record)?;
+        self.check_width(&mut record).map_err(|error| record.refused(error))?;
 
         let mut values = vec![Value::default(); width];
         let mut ignored = Vec::new();
+        let mut refusal = None;
         for (at, (cell, is_quoted)) in record.cells.into_iter().zip(record.quoted).enumerate().take(width) {
             match self.format.slots[at] {
                 ColumnSlot::Column(_) if is_literal(at, self.header()) => {
                     let text = cell.strip_prefix('\'').unwrap_or(&cell).to_owned();
                     values[at] = Value { text, is_literal: true, is_null: false };
                 }
-                ColumnSlot::Column(index) => values[at] = self.value(line, index, cell, is_quoted)?,
+                ColumnSlot::Column(index) => match self.value(line, index, cell, is_quoted) {
+                    Ok(value) => values[at] = value,
+                    Err(error) => refusal = refusal.or(Some(error)),
+                },
                 ColumnSlot::Unnamed | ColumnSlot::Ignored if trim(&cell).is_empty() => {}
                 ColumnSlot::Ignored => ignored.push((at, cell)),
                 ColumnSlot::Unnamed if self.layout.ignores_unknown && self.format.header.is_some() => {
@@ -232,10 +236,13 @@ impl<'a> TableReader<'a> {
                         "column {} has a value but no name: name it in a header, or remove it",
                         at + 1
                     );
-                    return Err(Error::in_row(line, message));
+                    refusal = refusal.or(Some(Error::in_row(line, message)));
                 }
                 ColumnSlot::Escaped => {}
             }
+        }
+        if let Some(error) = refusal {
+            return Err(error.with_row_text(&Vec::from_iter(values.iter().map(Value::trimmed)).join(" ")));
         }
 
         Ok(Some(TableRow { line, present: self.present.clone(), values, ignored }))

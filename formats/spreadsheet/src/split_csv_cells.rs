@@ -143,7 +143,11 @@ fn split(
                 let mismatch = Error::in_row(opened, format!("the quotes don't match: {QUOTING}"));
 
                 // A mismatch on a later line is fatal, because it is no longer clear where the next row begins.
-                return Err(if opened == line.number { mismatch } else { unclosed() });
+                return Err(if opened == line.number {
+                    mismatch.with_row_text(&line.text)
+                } else {
+                    unclosed()
+                });
             }
         } else {
             let end = line.text[at..].find(separator).map_or(line.text.len(), |length| at + length);
@@ -189,6 +193,11 @@ pub(crate) fn has_line_break(cell: &str) -> bool {
 }
 
 impl CsvRecord {
+    /// Adds its cells to an error about it.
+    pub(crate) fn refused(&self, error: Error) -> Error {
+        error.with_row_text(&self.cells.join(" "))
+    }
+
     /// Refuses a value with line breaks whose lines, read without its quotes, would be rows of `columns` cells or more.
     pub(crate) fn check_quotes(&self, separator: char, columns: usize) -> Result<(), Error> {
         let mut line = self.line;

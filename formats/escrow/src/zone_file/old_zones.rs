@@ -220,6 +220,14 @@ impl OldZones {
         if self.delegations[at].servers.is_empty() { None } else { Some(at) }
     }
 
+    /// The names with records that name servers load, except those that only a signer makes.
+    pub(crate) fn owners(&self) -> impl Iterator<Item = &str> {
+        let delegated = self.delegations.iter().map(|delegation| &*delegation.name);
+        let others = self.others.iter().filter(|other| !other.is_outside);
+        let with_addresses = self.addresses.keys().map(String::as_str);
+        delegated.chain(with_addresses).chain(others.map(|other| other.record.owner.as_str()))
+    }
+
     pub(crate) fn addresses_of(&self, host: &str) -> Vec<String> {
         self.addresses.get(host).iter().flat_map(|found| &found.list).map(IpAddr::to_string).collect()
     }
