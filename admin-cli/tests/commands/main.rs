@@ -18,6 +18,7 @@ mod help;
 mod launch;
 mod leaver;
 mod lists;
+mod omitted_names;
 mod output_escaping;
 mod overrides;
 mod policy;

@@ -3,7 +3,7 @@
 use super::{convert_for_import::Importer, import_steps::ImportStepView};
 use crate::{
     ApiError, ApiErrorKind, Context, DateTime, Mutation, Prepared, Query, Receipt, SubmittedCommand,
-    Workflow, operation::MutationReply, tld::show::find_tld,
+    Workflow, context::scan, operation::MutationReply, tld::show::find_tld,
 };
 use clap::Args;
 use escrow::{ObjectRecord, RecordMeta, RecordTime};
@@ -11,6 +11,7 @@ use registry::{
     Command, DomainName, Freshness, Outcome, Reply,
     engine::tables::{IMPORT, TLD},
     import::{self, ImportMark, ImportStep, StepResult},
+    tld,
     types::dnssec::hex,
 };
 use schemars::JsonSchema;
@@ -197,7 +198,8 @@ pub struct FinishImport {
 impl Workflow for FinishImport {
     async fn execute(self, context: &Context) -> Result<Receipt, ApiError> {
         let FinishImport { import, reason, force } = self;
-        if import::by_number(&context.view().await?, import)?.awaits_comparison() {
+        let open = import::by_number(&context.view().await?, import)?;
+        if open.awaits_comparison() {
             if !force {
                 let message = format!(
                     "import {import} has not passed `import compare`, so registrars could register names \
@@ -210,9 +212,33 @@ impl Workflow for FinishImport {
             context.submit(Prepared::with_reason(skip, reason.clone())).await?;
         }
 
+        let warnings = scan(context.view().await?, move |view| omission_warnings(view, &open.tlds)).await?;
         let end = Command::ImportEnd(import::ImportEnd { import });
-        Ok(context.submit(Prepared::with_reason(end, reason)).await?.receipt())
+        let mut receipt = context.submit(Prepared::with_reason(end, reason)).await?.receipt();
+        receipt.warnings.extend(warnings);
+        Ok(receipt)
     }
+}
+
+/// Counts the names in each TLD that this import or an earlier one has left out, and that none has brought since.
+fn omission_warnings(view: &View, tlds: &[DomainName]) -> Result<Vec<String>, ApiError> {
+    let mut warnings = Vec::new();
+    for name in tlds {
+        let Some(found) = view.get(&TLD, name)? else { continue };
+        let mut count = 0_u64;
+        for row in tld::label_entries(view, found.id, String::new())? {
+            let (_, entry) = row?;
+            count += u64::from(import::is_omission(&entry));
+        }
+
+        let names = match count {
+            0 => continue,
+            1 => format!("1 name in {name} was left out, and is reserved"),
+            _ => format!("{count} names in {name} were left out, and are reserved"),
+        };
+        warnings.push(format!("{names}. For the causes, run `namingo-admin tld show {name} --names`"));
+    }
+    Ok(warnings)
 }
 
 /// Lists all imports.

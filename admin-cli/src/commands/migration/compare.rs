@@ -7,6 +7,7 @@ use super::{
     check_references::provenance_of,
     expected_after_import::ExpectedState,
     export::{ExportItem, receive},
+    omissions::is_omission,
     read_source_files::{ImportSource, SourceItem, find, lookup},
     record_step,
     refusal_lists::{ImportFinding, ImportFindings},
@@ -227,6 +228,15 @@ impl Comparison {
         // The import's own changes are applied first, because they can alter the name that an object is stored
         // under.
         self.rewrite.apply(expected.index, &mut object, &mut notes);
+
+        // The import of its domain has ended such a reservation.
+        if let ObjectRecord::Reserved(reserved) = &mut object
+            && is_omission(reserved)
+            && expected.index.has(RecordKind::Domain, &name)
+        {
+            reserved.state.clear();
+            reserved.note = None;
+        }
 
         let Some(stored) = self.stored.take(kind, &object.name())? else {
             let note = match &object {

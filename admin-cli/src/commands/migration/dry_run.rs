@@ -4,6 +4,7 @@ use super::{
     SourceArgs,
     change_notes::{NoteGroup, ReadSummary},
     import_plan::ImportPlan,
+    omissions::Omissions,
     read_source_files::ImportSource,
     refusal_lists::ImportFinding,
 };
@@ -33,6 +34,8 @@ struct DryRunReport<'r> {
     objects: &'r BTreeMap<RecordKind, u64>,
     signed: u64,
     refused: u64,
+    /// Names that would be reserved instead of imported.
+    left_out: usize,
     /// Roughly how long the import and its first zone will take.
     estimated_minutes: u64,
     missing_registrars: Vec<&'r String>,
@@ -57,6 +60,7 @@ pub async fn run(
     let resumed = input.find_interrupted(client, &[false, true]).await?.map(|import| import.import);
     let mut plan = ImportPlan::build(client, input.clone(), notes, resumed).await?;
     plan.refused.finish()?;
+    let omissions = Omissions::find(client, &input, &plan.refused, Vec::new()).await?;
     let estimated_minutes = estimate_minutes(started.elapsed());
 
     let index = &input.index;
@@ -85,10 +89,11 @@ pub async fn run(
         minutes => format!("roughly {minutes} minutes"),
     };
     let text = format!(
-        "{}{}{}{}\nThe import and its first zone will take {duration}.\nNothing was changed.{conclusion}\n",
+        "{}{}{}{}{}\nThe import and its first zone will take {duration}.\nNothing was changed.{conclusion}\n",
         render_contents(&plan),
         render_missing_registrars(&plan),
         plan.refused.text("Refused"),
+        omissions.text(),
         plan.notes_text(),
     );
 
@@ -98,6 +103,7 @@ pub async fn run(
         objects: &index.counts,
         signed: index.signed,
         refused: plan.refused.count,
+        left_out: omissions.count(),
         estimated_minutes,
         missing_registrars: plan.missing.keys().collect(),
         first_refused: &plan.refused.first,

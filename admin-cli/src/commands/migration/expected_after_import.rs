@@ -3,6 +3,7 @@
 
 use super::{
     change_notes::{Note, note},
+    omissions::is_omission,
     source_index::SourceIndex,
 };
 use escrow::{DomainRecord, HostRecord, ObjectRecord, RecordMeta, RecordTime, ReservedRecord, RgpRecord};
@@ -45,6 +46,12 @@ impl ExpectedState<'_> {
 
     fn reserved(&self, source: &mut ReservedRecord, stored: &ReservedRecord, notes: &mut Vec<Note>) {
         source.class.take_if(|class| class == STANDARD);
+        if source.state.is_empty() && is_omission(stored) {
+            source.state.clone_from(&stored.state);
+            source.note.clone_from(&stored.note);
+            source.created = None;
+            notes.push(note(Changed, "is reserved, because an import has left it out"));
+        }
         if let Some(text) = source.note.as_mut().filter(|text| text.chars().count() > NOTE_MAX) {
             *text = text.chars().take(NOTE_MAX).collect();
             notes.push(note(Changed, "had a note that was too long: its end is cut off"));

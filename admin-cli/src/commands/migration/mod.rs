@@ -14,7 +14,9 @@ mod export;
 mod import_plan;
 mod move_command;
 mod normalize_records;
+mod omissions;
 mod read_source_files;
+mod readable_names;
 mod refusal_lists;
 mod repair_contacts;
 mod rewrite;
@@ -120,6 +122,10 @@ pub struct SourceArgs {
     supplements: Supplements,
     #[command(flatten)]
     keys: RydeKeyArgs,
+    /// The old zones of a move, by name. Unless they are imported too, only their names count.
+    #[arg(skip)]
+    #[serde(skip)]
+    old_zones: Vec<(String, PathBuf)>,
 }
 
 impl ImportCommand {
@@ -142,7 +148,7 @@ async fn finish(client: &Client, request: &FinishImport) -> Result<CommandOutput
     // The import is finished, also if this user may not read TLDs or accounts.
     text += &tld_states(client, request.import).await.unwrap_or_default();
     text += &missing_accounts(client, request.import).await.unwrap_or_default();
-    CommandOutput::new(&receipt, text)
+    Ok(CommandOutput::new(&receipt, text)?.with_warnings(&receipt.warnings))
 }
 
 /// Says which TLDs of a finished import are open, and how to open the others.

@@ -5,7 +5,7 @@ use durable::FileWriter;
 use escrow::{FileLocation, RecordKind};
 use serde::Serialize;
 use std::{
-    collections::{BTreeMap, HashSet},
+    collections::{BTreeMap, btree_map::Entry},
     fmt::{self, Write as _},
     io::{BufWriter, Write},
     path::Path,
@@ -81,7 +81,8 @@ pub struct ImportFindings {
     /// How many objects the lines are about.
     pub count: u64,
     pub by_kind: BTreeMap<RecordKind, u64>,
-    objects: HashSet<(RecordKind, String)>,
+    /// The first line about each object that has a name.
+    objects: BTreeMap<(RecordKind, String), String>,
     pub first: Vec<ImportFinding>,
     file: ListFile,
 }
@@ -93,8 +94,16 @@ impl ImportFindings {
 
     pub fn add(&mut self, line: ImportFinding) -> Result<(), CliError> {
         self.file.line(format_args!("{line}"))?;
-        // what has no name can't be read, and each line is about another one
-        if line.name.is_empty() || self.objects.insert((line.kind, line.name.clone())) {
+        let is_new = match self.objects.entry((line.kind, line.name.clone())) {
+            // what has no name can't be read, and each line is about another one
+            _ if line.name.is_empty() => true,
+            Entry::Occupied(_) => false,
+            Entry::Vacant(entry) => {
+                entry.insert(line.what.clone());
+                true
+            }
+        };
+        if is_new {
             self.count += 1;
             *self.by_kind.entry(line.kind).or_default() += 1;
         }
@@ -106,7 +115,15 @@ impl ImportFindings {
 
     /// Whether a line is about this object.
     pub fn has(&self, kind: RecordKind, name: &str) -> bool {
-        !self.objects.is_empty() && self.objects.contains(&(kind, name.to_owned()))
+        !self.objects.is_empty() && self.objects.contains_key(&(kind, name.to_owned()))
+    }
+
+    /// The names of the objects of a kind, each with its first line.
+    pub fn of_kind(&self, kind: RecordKind) -> impl Iterator<Item = (&String, &String)> {
+        self.objects
+            .iter()
+            .filter(move |((other, _), _)| *other == kind)
+            .map(|((_, name), what)| (name, what))
     }
 
     pub fn finish(&mut self) -> Result<(), CliError> {

@@ -3,13 +3,14 @@
 use super::{
     SourceArgs,
     batch_sender::{BatchSender, SentObject},
-    batches::{Batches, ImportPhase},
+    batches::{BATCH_OBJECTS, Batches, ImportPhase},
     change_notes::{NoteGroup, ReadSummary},
     find_import,
     import_plan::ImportPlan,
+    omissions::Omissions,
     read_source_files::{ImportSource, SourceItem},
     record_step,
-    refusal_lists::ImportFinding,
+    refusal_lists::{ImportFinding, ImportFindings},
 };
 use crate::output::{
     self, Progress,
@@ -18,7 +19,7 @@ use crate::output::{
 use admin::Client;
 use clap::Args;
 use config::command_hint::quote;
-use escrow::{ObjectRecord, RecordKind};
+use escrow::{FileLocation, ObjectRecord, RecordKind};
 use operations::{BeginImport, ImportOrigin, ImportStepResult, SendImportBatch};
 use registry::import::ImportStep;
 use serde::Serialize;
@@ -34,7 +35,7 @@ pub struct ImportArgs {
     /// Create any missing registrars. They can log in once you give them a password
     #[arg(long)]
     pub(super) add_registrars: bool,
-    /// If some objects are refused or some data can't be read, import the rest
+    /// If some objects are refused or some data can't be read, import the rest, and reserve the names that are left out
     #[arg(long)]
     pub(super) skip_refused: bool,
     /// The reason, kept in the journal
@@ -50,12 +51,23 @@ struct ImportReport<'r> {
     existing: usize,
     signed: u64,
     refused: u64,
+    /// Names that are reserved instead of imported.
+    left_out: usize,
     /// From the first batch to the last.
     seconds: f64,
     first_refused: &'r [ImportFinding],
     notes: Vec<&'r NoteGroup>,
     #[serde(flatten)]
     reading: &'r ReadSummary,
+}
+
+/// What the batches of the files came to.
+struct SentBatches {
+    imported: u64,
+    /// The number of the next batch.
+    next: u32,
+    /// Accepted domains that are not here, although an earlier run has sent their batches.
+    unsent: Vec<String>,
 }
 
 impl ImportArgs {
@@ -95,16 +107,21 @@ impl ImportArgs {
         }
 
         let started = Instant::now();
-        let imported = self.send_all(client, &mut plan, import, open.parts).await?;
+        let SentBatches { imported, next, unsent } =
+            self.send_all(client, &mut plan, import, open.parts).await?;
+        // This precedes the record of the step, without which the import can't be finished.
+        let omissions = Omissions::find(client, &input, &plan.refused, unsent).await?;
+        reserve(client, &omissions, import, next, &mut plan.refused).await?;
         let seconds = started.elapsed().as_secs_f64();
         // The list comes first, because an import that has passed can't be repeated.
         plan.refused.finish()?;
         record_step(client, &open, ImportStep::Import, ImportStepResult::Passed).await?;
 
         let mut text = format!(
-            "import {import}: {imported} objects were imported in {seconds:.1} s, {} were refused\n{}{}",
+            "import {import}: {imported} objects were imported in {seconds:.1} s, {} were refused\n{}{}{}",
             plan.refused.count,
             plan.refused.text("Refused"),
+            omissions.text(),
             plan.notes_text(),
         );
         if open.move_settings.is_none() {
@@ -121,6 +138,7 @@ impl ImportArgs {
             existing: plan.existing.len(),
             signed: input.index.signed,
             refused: plan.refused.count,
+            left_out: omissions.count(),
             seconds,
             first_refused: &plan.refused.first,
             notes: plan.notes.groups(),
@@ -158,18 +176,18 @@ impl ImportArgs {
         Err(CliError::Failed(reason))
     }
 
-    /// Sends the batches from number `next` on, and returns how many objects were imported. A batch keeps its number
-    /// even if the plan leaves nothing of it.
+    /// Sends the batches from number `next` on. A batch keeps its number even if the plan leaves nothing of it.
     async fn send_all(
         &self,
         client: &Client,
         plan: &mut ImportPlan,
         import: u64,
         next: u32,
-    ) -> Result<u64, CliError> {
+    ) -> Result<SentBatches, CliError> {
         let input = plan.input.clone();
         let mut origins = HashMap::new();
         let mut part = 0;
+        let mut unsent = Vec::new();
         let mut sender = BatchSender::new(client);
         let mut progress = Progress::default();
         let mut position = 0;
@@ -191,6 +209,12 @@ impl ImportArgs {
                 // The name server phase revisits domains that were counted already.
                 position += if phase == ImportPhase::NameServers { 0 } else { items.len() };
                 if part <= next {
+                    let is_absent = |name: &String| {
+                        !plan.refused.has(RecordKind::Domain, name)
+                            && !plan.existing.contains(&(RecordKind::Domain, name.clone()))
+                    };
+                    let domains = items.into_iter().filter(|item| item.object.kind() == RecordKind::Domain);
+                    unsent.extend(domains.map(|item| item.name).filter(is_absent));
                     continue;
                 }
 
@@ -219,7 +243,8 @@ impl ImportArgs {
             sender.flush(&mut plan.refused).await?;
         }
 
-        Ok(sender.imported)
+        // An earlier run may have sent reservations too. Sending them again changes nothing.
+        Ok(SentBatches { imported: sender.imported, next: part.max(next), unsent })
     }
 
     /// The items of a batch that are to be sent.
@@ -255,6 +280,32 @@ impl ImportArgs {
 
         Ok(accepted)
     }
+}
+
+/// Sends the reservations of the names that are left out, in batches from number `next` on.
+async fn reserve(
+    client: &Client,
+    omissions: &Omissions,
+    import: u64,
+    next: u32,
+    refused: &mut ImportFindings,
+) -> Result<(), CliError> {
+    let location = FileLocation { file: "registry".into(), line: 0 };
+    let records = omissions.records();
+    let mut sender = BatchSender::new(client);
+    for (objects, part) in records.chunks(BATCH_OBJECTS).zip(next..) {
+        let sent = objects.iter().map(|object| (location.clone(), object.kind(), object.name())).collect();
+        let request = SendImportBatch {
+            import,
+            part,
+            objects: objects.to_vec(),
+            name_servers: Vec::new(),
+            origins: BTreeMap::new(),
+            watermark: None,
+        };
+        sender.send(request, sent, refused).await?;
+    }
+    sender.flush(refused).await
 }
 
 /// Puts items into a request. Returns the location, kind and name of each, in order.

@@ -6,6 +6,7 @@ use super::{
     change_notes::{Notes, ReadSummary, note},
     normalize_records::loses_hold,
     read_source_files::SourceItem,
+    readable_names::{UnreadableName, can_be_registered},
     refusal_lists::ImportFinding,
 };
 use crate::output::result::CliError;
@@ -36,6 +37,8 @@ pub struct SourceIndex {
     /// Objects that can't be read or sent, contradict each other, or are announced and missing.
     pub lost: Vec<ImportFinding>,
     unreadable: BTreeSet<RecordKind>,
+    /// The names in the rows of domains and reserved names that can't be read.
+    pub unreadable_names: Vec<UnreadableName>,
     /// The names of the files' registrars, by clID in lower case.
     pub registrars: BTreeMap<String, String>,
     /// How many objects each registrar has here. Those that only made or changed something have none.
@@ -61,7 +64,7 @@ pub struct SourceIndex {
     pub without_address: u64,
     /// The TLDs of the registry.
     pub served_tlds: BTreeMap<String, ImportTld>,
-    /// The TLDs of the reserved names.
+    /// The TLDs of the reserved names, including those that the import has to leave out.
     reserved_tlds: BTreeSet<String>,
     pub reading: ReadSummary,
 }
@@ -82,7 +85,10 @@ impl SourceIndex {
             *present.entry(kind).or_default() += 1;
             match object {
                 Ok(object) => index.add(files, &location, object, notes)?,
-                Err(reason) => index.lost.push(ImportFinding::new(&location, kind, "", reason.to_string())),
+                Err(reason) => {
+                    index.unreadable_names.extend(UnreadableName::all(kind, &reason));
+                    index.lost.push(ImportFinding::new(&location, kind, "", reason.to_string()));
+                }
             }
             Ok(())
         })?;
@@ -115,7 +121,26 @@ impl SourceIndex {
             return Err(CliError::Failed(reason.trim_end().to_owned()));
         }
 
+        index.add_tlds_of_omissions(files, source);
         Ok(index)
+    }
+
+    /// A TLD is imported even if all its names are left out, since they must be reserved.
+    fn add_tlds_of_omissions(&mut self, files: &SourceArgs, source: &RecordSource) {
+        // A deeper name in a row may be a name server, whose TLD is none of this import's business.
+        let unreadable = self.unreadable_names.iter().map(|it| it.name.as_str());
+        let unreadable = unreadable.filter(|name| self.domain_of(name) == Some(*name));
+
+        let mut tlds = BTreeSet::new();
+        for name in unreadable.chain(source.zone_owners()) {
+            if !self.imports_into(name)
+                && self.is_in_selected_tld(files, name)
+                && self.domain_of(name).is_some_and(can_be_registered)
+            {
+                tlds.insert(self.tld_of(name).to_owned());
+            }
+        }
+        self.reserved_tlds.extend(tlds);
     }
 
     fn warnings(&self, files: &SourceArgs) -> Vec<String> {
@@ -254,8 +279,12 @@ impl SourceIndex {
         if files.zone.is_empty() || !matches!(object, ObjectRecord::Domain(_) | ObjectRecord::Reserved(_)) {
             return true;
         }
-        let name = object.name();
-        files.zone.iter().any(|zone| zone.trim_matches('.').eq_ignore_ascii_case(self.tld_of(&name)))
+        self.is_in_selected_tld(files, &object.name())
+    }
+
+    fn is_in_selected_tld(&self, files: &SourceArgs, name: &str) -> bool {
+        let is_its_tld = |zone: &String| zone.trim_matches('.').eq_ignore_ascii_case(self.tld_of(name));
+        files.zone.is_empty() || files.zone.iter().any(is_its_tld)
     }
 
     fn count_registrars(&mut self, provenance: &RecordMeta) {
@@ -280,10 +309,17 @@ impl SourceIndex {
 
     /// The superordinate domain of a host, if that is in a TLD of the registry with host objects.
     pub fn superordinate<'n>(&self, host: &'n str) -> Option<&'n str> {
+        let has_host_objects =
+            |domain: &&str| self.tld_policy(domain).is_some_and(|tld| !tld.has_host_attributes);
+        self.domain_of(host).filter(has_host_objects)
+    }
+
+    /// The name directly below the nearest TLD of the registry, which may be the name itself.
+    pub fn domain_of<'n>(&self, name: &'n str) -> Option<&'n str> {
         let mut below = None;
-        for suffix in suffixes(host) {
-            if let Some(zone) = self.served_tlds.get(suffix) {
-                return below.filter(|_| !zone.has_host_attributes);
+        for suffix in suffixes(name) {
+            if self.served_tlds.contains_key(suffix) {
+                return below;
             }
             below = Some(suffix);
         }

@@ -212,6 +212,7 @@ impl<'c> Move<'c> {
         let files = SourceArgs {
             list: self.args.list.clone(),
             notes: self.args.notes.clone(),
+            old_zones: self.settings.zone_files.clone(),
             ..self.settings.files.clone()
         };
         let reason = self.settings.reason.clone();

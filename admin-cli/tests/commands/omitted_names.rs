@@ -1,0 +1,236 @@
+//! What an import leaves out is reserved, so no name of the old registry becomes free.
+
+use crate::{
+    run_cli::{run_ok, run_on},
+    support::Node,
+};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fmt::Write,
+    fs,
+};
+use test_support::Rng;
+
+const SOA: &str = "$ORIGIN xa.\n@ IN SOA a.host.invalid. dns.host.invalid. 1 1 1 1 1\n";
+const DEFAULTS: &str = "--default-registrar alpha --default-expiry 2030-01-31";
+
+async fn start() -> Node {
+    let node = Node::start().await;
+    run_ok(&node, &["tld", "create", "xa", "--open"]).await;
+    run_ok(&node, &["registrar", "create", "alpha", "--name", "Alpha"]).await;
+    node
+}
+
+fn write(node: &Node, name: &str, text: &str) {
+    let path = node.data_dir().join(name);
+    fs::create_dir_all(path.parent().unwrap()).unwrap();
+    fs::write(path, text).unwrap();
+}
+
+/// Returns all that the command prints. An import that refuses something ends with 1.
+async fn text(node: &Node, line: &str) -> String {
+    let output = run_on(node, &Vec::from_iter(line.split(' '))).await;
+    output.out + &output.err
+}
+
+/// Returns what `import run` and `import finish` print.
+async fn import(node: &Node, number: u64, files: &str) -> String {
+    let run = text(node, &format!("import run {files} --skip-refused --reason test")).await;
+    let finish = text(node, &format!("import finish {number} --force --reason test")).await;
+    assert!(finish.contains("is finished"), "{run}{finish}");
+    run + &finish
+}
+
+/// A table of an export. The first cell names a row.
+#[derive(Clone)]
+struct Table {
+    header: Vec<String>,
+    rows: Vec<Vec<String>>,
+}
+
+impl Table {
+    fn column(&self, title: &str) -> usize {
+        self.header.iter().position(|cell| cell == title).unwrap()
+    }
+
+    fn cell(&self, key: &str, title: &str) -> Option<&str> {
+        self.rows.iter().find(|row| row[0] == key).map(|row| row[self.column(title)].as_str())
+    }
+
+    fn keys(&self) -> Vec<&str> {
+        self.rows.iter().map(|row| row[0].as_str()).collect()
+    }
+
+    /// No cell gets quotes, so a damaged one can break its row.
+    fn text(&self) -> String {
+        let mut text = self.header.join(",") + "\n";
+        for row in &self.rows {
+            let _ = writeln!(text, "{}", row.join(","));
+        }
+        text
+    }
+}
+
+async fn export(node: &Node) -> BTreeMap<&'static str, Table> {
+    let folder = node.data_dir().join("export");
+    let _ = fs::remove_dir_all(&folder);
+    let output = run_on(node, &["export", "export", "--reason", "test"]).await;
+    assert_eq!(output.status, 0, "{}", output.err);
+
+    let read = |name: &'static str| {
+        let text = fs::read_to_string(folder.join(format!("{name}.csv"))).unwrap();
+        let mut rows = text.lines().map(|line| spreadsheet::split_line(line, ',').unwrap());
+        let header = rows.next().unwrap();
+        (name, Table { header, rows: rows.collect() })
+    };
+    ["contacts", "domains", "hosts", "reserved"].map(read).into()
+}
+
+#[tokio::test]
+async fn names_of_a_zone_are_reserved_until_an_import_brings_them() {
+    let node = start().await;
+    run_ok(&node, &["tld", "reserve", "xa", "www"]).await;
+    let records = "one NS a.host.invalid.\nmail MX 10 a.host.invalid.\nwww.web A 208.77.188.1\n\
+                   www CNAME a.host.invalid.\na.deep NS a.host.invalid.\n_dmarc TXT none\n";
+    write(&node, "old.zone", &format!("{SOA}{records}"));
+    let counted = "until an import brings them: 4\n  deep.xa, mail.xa, web.xa, www.xa\n";
+    let tried = text(&node, &format!("import dry-run old.zone {DEFAULTS}")).await;
+    assert!(tried.contains(counted), "{tried}");
+    let done = import(&node, 1, &format!("old.zone {DEFAULTS}")).await;
+    assert!(done.contains(counted) && done.contains("3 names in xa were left out"), "{done}");
+
+    let reserved = export(&node).await.remove("reserved").unwrap();
+    assert_eq!(reserved.keys(), ["deep.xa", "mail.xa", "web.xa", "www.xa"]);
+    assert!(reserved.cell("deep.xa", "note").unwrap().contains("more than one label below a TLD"));
+    assert!(reserved.cell("mail.xa", "note").unwrap().contains("has records in the old zone"));
+    assert_eq!(reserved.cell("www.xa", "note"), Some(""));
+
+    write(
+        &node,
+        "rest/domains.csv",
+        "name,expiry,registrar\nmail.xa,2030-01-31,alpha\nwww.xa,2030-01-31,alpha\n",
+    );
+    write(&node, "rest/reserved.csv", "name,state\nweb.xa,blocked\n");
+    let done = import(&node, 2, "rest").await;
+    assert!(done.contains("1 name in xa was left out"), "{done}");
+    let tables = export(&node).await;
+    assert_eq!(tables["domains"].rows.len(), 3);
+    assert_eq!(tables["reserved"].keys(), ["deep.xa", "web.xa", "www.xa"]);
+    assert_eq!(tables["reserved"].cell("web.xa", "state"), Some("blocked"));
+}
+
+#[tokio::test]
+async fn names_are_reserved_even_if_no_row_can_be_read() {
+    let node = start().await;
+    let rows = "alpha,never,date.xa\nalpha,2030-01-31,a@mail.xa,wide.xa\nalpha,#REF!,formula.xa\n\
+                \"al\"pha,2030-01-31,quote.xa\n";
+    write(&node, "files/domains.csv", &format!("registrar,expiry,name\n{rows}"));
+    import(&node, 1, "files").await;
+
+    let reserved = export(&node).await.remove("reserved").unwrap();
+    assert_eq!(reserved.keys(), ["date.xa", "formula.xa", "quote.xa", "wide.xa"]);
+    assert!(reserved.cell("date.xa", "note").unwrap().contains("never"));
+}
+
+#[tokio::test]
+async fn a_move_reserves_the_names_that_only_its_old_zone_has() {
+    let node = start().await;
+    write(&node, "files/domains.csv", "name,expiry,registrar\none.xa,2030-01-31,alpha\n");
+    write(&node, "old.zone", &format!("{SOA}one NS a.host.invalid.\ntwo NS a.host.invalid.\n"));
+    let mut output = text(&node, "move start files --zone-file xa=old.zone --reason test").await;
+    output += &text(&node, "move dry-run").await;
+    output += &text(&node, "move import").await;
+    assert_eq!(output.matches("until an import brings them: 1\n  two.xa\n").count(), 2, "{output}");
+    assert_eq!(export(&node).await["reserved"].keys(), ["two.xa"]);
+}
+
+/// The columns that get damaged, and are compared.
+const COLUMNS: [(&str, &[&str]); 3] = [
+    ("contacts", &["id", "roid", "created", "int_name", "int_city", "int_country", "email"]),
+    ("hosts", &["name", "roid", "created", "addresses"]),
+    ("domains", &["name", "roid", "created", "expiry", "registrant", "name_servers", "statuses"]),
+];
+/// The commas outnumber the empty cells at a row's end, so its width shows them even in the first row.
+const DAMAGES: [&str; 7] =
+    ["", "???", "#REF!", "a,b,c,d,e,f,g,h,i,j,k,l,m,n", "\"a\"b", "1900-13-45", "10.0.0.1"];
+
+async fn valid_export() -> BTreeMap<&'static str, Table> {
+    let mut contacts = "id,registrar,created,int_name,int_city,int_country,email\n".to_owned();
+    let mut hosts = "name,registrar,created,addresses\n".to_owned();
+    let mut domains = "name,registrar,created,expiry,registrant,name_servers,statuses\n".to_owned();
+    for n in 10..50 {
+        let _ =
+            writeln!(contacts, "c-{n},alpha,20{}-01-01,Person {n},Town {n},LV,p{n}@mail.example", n / 3 + 7);
+        let _ = writeln!(hosts, "ns.n{n}.xa,alpha,2024-01-01,208.77.188.{n}");
+        // Every second domain depends on another one.
+        let server = format!("ns.n{}.xa", n - n % 2);
+        let _ = writeln!(domains, "n{n}.xa,alpha,2023-01-01,2030-01-{},c-{n},{server},clientHold", n / 2 + 5);
+    }
+
+    let node = start().await;
+    write(&node, "files/contacts.csv", &contacts);
+    write(&node, "files/hosts.csv", &hosts);
+    write(&node, "files/domains.csv", &domains);
+    let output = import(&node, 1, "files").await;
+    assert!(output.contains(", 0 were refused"), "{output}");
+    export(&node).await
+}
+
+#[tokio::test]
+async fn damaged_cells_free_no_name_and_change_no_other_value() {
+    let valid = valid_export().await;
+    let mut rng = Rng::new(test_support::seed());
+    let mut registered = 0;
+    let mut reserved = 0;
+    for round in 0..4 {
+        let node = start().await;
+        let mut damaged = BTreeSet::new();
+        for (name, columns) in COLUMNS {
+            let mut table = valid[name].clone();
+            for _ in 0..10 {
+                let row = rng.index(table.rows.len());
+                let title = *rng.choose(columns);
+                let column = table.column(title);
+                table.rows[row][column] = (*rng.choose(&DAMAGES)).to_owned();
+                damaged.insert((valid[name].rows[row][0].as_str(), title));
+            }
+            write(&node, &format!("files/{name}.csv"), &table.text());
+        }
+        let output = import(&node, 1, "files").await;
+        let stored = export(&node).await;
+
+        for name in valid["domains"].keys().into_iter().filter(|name| !damaged.contains(&(*name, "name"))) {
+            let is_registered = stored["domains"].cell(name, "name").is_some();
+            let is_reserved = stored["reserved"].cell(name, "state") == Some("reserved");
+            assert_ne!(is_registered, is_reserved, "round {round}, {name}\n{output}");
+            registered += u32::from(is_registered);
+            reserved += u32::from(is_reserved);
+        }
+
+        let is_intact = |key: &str| {
+            stored.values().any(|table| table.rows.iter().any(|row| row[0] == key))
+                && damaged.iter().all(|(other, _)| *other != key)
+        };
+        for (name, columns) in COLUMNS {
+            for key in stored[name].keys() {
+                // A row with a damaged key may have become another object.
+                if valid[name].cell(key, columns[0]).is_none() || damaged.contains(&(key, columns[0])) {
+                    continue;
+                }
+                for title in columns.iter().filter(|title| !damaged.contains(&(key, **title))) {
+                    let expected = valid[name].cell(key, title).unwrap();
+                    // A reference may go with the object that it names.
+                    if ["registrant", "name_servers"].contains(title) && !is_intact(expected) {
+                        continue;
+                    }
+                    let found = stored[name].cell(key, title).unwrap();
+                    assert_eq!(found, expected, "round {round}, {title} of {key}\n{output}");
+                }
+            }
+        }
+    }
+    assert!(
+        registered > 0 && reserved > 0,
+        "{registered} registered and {reserved} reserved: both are needed"
+    );
+}
