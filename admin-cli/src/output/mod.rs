@@ -21,6 +21,9 @@ use std::{
 /// How often progress is reported if standard error is not a terminal.
 const PROGRESS_EVERY: Duration = Duration::from_secs(10);
 
+/// How many characters of a value from a file, or of a message that quotes it, are printed.
+const EXCERPT_CHARS_MAX: usize = 1000;
+
 /// Whether `--json` was given. Standard error then carries an error as JSON, and no progress lines.
 static IS_JSON: AtomicBool = AtomicBool::new(false);
 
@@ -165,6 +168,22 @@ impl Drop for Progress {
 /// A value with its line breaks and other control characters escaped.
 pub fn one_line(value: &str) -> String {
     escape(value, &[])
+}
+
+/// A text without its middle, if it is long. A message has its cause after the value that it quotes.
+pub fn excerpt(text: &str) -> String {
+    let count = text.chars().count();
+    if count <= EXCERPT_CHARS_MAX {
+        return text.to_owned();
+    }
+    let start: String = text.chars().take(EXCERPT_CHARS_MAX / 2).collect();
+    let end: String = text.chars().skip(count - EXCERPT_CHARS_MAX / 2).collect();
+    format!("{start}… ({} more characters) …{end}", count - EXCERPT_CHARS_MAX)
+}
+
+/// A value from a file, fit for one line of a report.
+pub fn short_line(value: &str) -> String {
+    one_line(&excerpt(value))
 }
 
 fn escape(text: &str, kept: &[char]) -> String {

@@ -101,6 +101,28 @@ async fn data_for_files_stays_exact() {
 }
 
 #[tokio::test]
+async fn cells_can_not_flood_a_dry_run_or_add_lines_to_it() {
+    let node = Node::start().await;
+    run_ok(&node, &["tld", "create", "xa", "--open"]).await;
+    let mut rows = vec!["name,expiry,registrar".to_owned()];
+    for name in ["a".repeat(100_000), "\"a.xa\nforged\"".into(), "a.=1+1".into()] {
+        rows.push(format!("{name},2030-01-31,alpha"));
+    }
+    rows.extend((0..50).map(|n| format!("a.tld{n},2030-01-31,registrar{n}")));
+    fs::write(node.data_dir().join("names.csv"), rows.join("\n")).unwrap();
+
+    let out = run_on(&node, &["import", "dry-run", "names.csv"]).await.out;
+    assert!(out.len() < 20_000, "{} bytes", out.len());
+    assert!(out.contains("a.xa\\nforged") && !out.contains("\nforged"), "{out}");
+    assert!(out.contains("more characters) …aaa"), "{out}");
+    assert!(out.lines().all(|line| !line.contains("tld create") || line.contains("tld create tld")), "{out}");
+    for advice in ["tld create", "registrar create"] {
+        assert_eq!(out.matches(advice).count(), 20, "{out}");
+    }
+    assert!(out.contains("and 30 more") && out.contains("and 31 more"), "{out}");
+}
+
+#[tokio::test]
 async fn the_suggested_command_survives_a_shell() {
     let node = Node::start().await;
     let name = "it's $(echo 5) `echo 6` *.toml";

@@ -1,7 +1,7 @@
 //! What an import ignores, assumes or changes, counted by text.
 
 use super::{refusal_lists::ListFile, zone_findings::ZoneFindingGroup};
-use crate::output::result::CliError;
+use crate::output::{excerpt, one_line, result::CliError};
 use escrow::{FileLocation, RecordKind, SourceReport, ZoneFinding};
 use operations::ImportEffect;
 use serde::Serialize;
@@ -57,7 +57,7 @@ impl Notes {
             });
             group.count += 1;
             if group.names.len() < KEPT_MAX {
-                group.names.push(name.to_owned());
+                group.names.push(excerpt(name));
             }
         }
         Ok(())
@@ -91,7 +91,7 @@ impl Notes {
             if last.replace(*effect) != Some(*effect) {
                 let _ = writeln!(out, "\n{}:", heading(*effect));
             }
-            let first = names[..names.len().min(PRINTED_MAX)].join(", ");
+            let first = one_line(&names[..names.len().min(PRINTED_MAX)].join(", "));
             let more = if names.len() > PRINTED_MAX { ", …" } else { "" };
             let _ = match count {
                 1 => writeln!(out, "  the {kind} {first}: {what}"),

@@ -11,11 +11,13 @@ use super::{
 use crate::output::{
     columns::columns,
     result::{CliError, CommandOutput},
+    short_line,
 };
 use admin::Client;
 use config::command_hint::quote;
 use escrow::RecordKind;
 use operations::ImportEffect;
+use registry::DomainName;
 use serde::Serialize;
 use std::{
     collections::BTreeMap,
@@ -26,6 +28,8 @@ use std::{
 /// How many times as long as its dry run an import takes, with its first zone. The dry run reads the same files, and
 /// uses the same machines and network. `bench national` measures both.
 const IMPORT_TIME_FACTOR: u32 = 3;
+/// How many missing TLDs and registrars are printed, each.
+const PRINTED_MAX: usize = 20;
 
 #[derive(Serialize)]
 struct DryRunReport<'r> {
@@ -147,14 +151,7 @@ fn render_contents(plan: &ImportPlan) -> String {
     };
     out += &columns(["", "FOUND", "ANNOUNCED", "REFUSED"], &RecordKind::ALL.map(row));
 
-    out += "\nDomains by TLD:\n";
-    for (zone, domains) in &index.domains_by_tld {
-        let _ = write!(out, "  {zone}  {domains}");
-        if !index.served_tlds.contains_key(zone) {
-            let _ = write!(out, "  not served here: first namingo-admin tld create {}", quote(zone));
-        }
-        out.push('\n');
-    }
+    out += &render_tlds(plan);
 
     let domains: u64 = index.domains_by_tld.values().sum();
     let _ = writeln!(out, "\nSigned with DNSSEC: {} of {domains} domains", index.signed);
@@ -165,18 +162,44 @@ fn render_contents(plan: &ImportPlan) -> String {
     out
 }
 
+fn render_tlds(plan: &ImportPlan) -> String {
+    let index = &plan.input.index;
+    let mut out = "\nDomains by TLD:\n".to_owned();
+    let mut missing = Vec::new();
+    for (zone, domains) in &index.domains_by_tld {
+        // What can't be a TLD is the end of a malformed name, which is among the refusals.
+        if index.served_tlds.contains_key(zone) {
+            let _ = writeln!(out, "  {zone}  {domains}");
+        } else if DomainName::parse(zone).is_ok() {
+            missing.push(format!(
+                "  {zone}  {domains}  not served here: first namingo-admin tld create {zone}\n"
+            ));
+        }
+    }
+    out + &first_lines(&missing)
+}
+
+fn first_lines(lines: &[String]) -> String {
+    let mut out = lines[..lines.len().min(PRINTED_MAX)].concat();
+    if lines.len() > PRINTED_MAX {
+        let _ = writeln!(out, "  … and {} more; --json lists them all", lines.len() - PRINTED_MAX);
+    }
+    out
+}
+
 fn render_missing_registrars(plan: &ImportPlan) -> String {
     let mut out = String::new();
     if !plan.missing.is_empty() {
         out += "\nThese registrars are missing. `import run --add-registrars` adds those that the files have;\n\
                 give the others' names to somebody with --registrar OLD=NEW, or add them yourself:\n";
     }
+    let mut lines = Vec::new();
     for (id, objects) in &plan.missing {
         let name = plan.input.index.registrars.get(&id.to_ascii_lowercase());
-        let id = quote(id);
-        let name = name.map_or_else(|| "NAME".to_owned(), quote);
-        let _ =
-            writeln!(out, "  namingo-admin registrar create {id} --name {name}   # has {objects} objects");
+        let id = quote(short_line(id));
+        let name = name.map_or_else(|| "NAME".to_owned(), |name| quote(short_line(name)));
+        lines
+            .push(format!("  namingo-admin registrar create {id} --name {name}   # has {objects} objects\n"));
     }
-    out
+    out + &first_lines(&lines)
 }

@@ -1,5 +1,6 @@
 //! The names that can still be read in a damaged cell or row.
 
+use crate::output::excerpt;
 use escrow::{RecordError, RecordKind, canonical_name};
 use registry::{
     DomainName,
@@ -18,7 +19,8 @@ impl UnreadableName {
     pub fn all(kind: RecordKind, error: &RecordError) -> Vec<UnreadableName> {
         let text =
             error.text_with_name().filter(|_| matches!(kind, RecordKind::Domain | RecordKind::Reserved));
-        let with_cause = |name| UnreadableName { name, cause: error.to_string() };
+        let cause = excerpt(&error.to_string());
+        let with_cause = |name| UnreadableName { name, cause: cause.clone() };
         names_in(text.unwrap_or_default()).map(with_cause).collect()
     }
 }

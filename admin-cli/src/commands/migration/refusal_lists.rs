@@ -1,6 +1,6 @@
 //! Lists of refused or differing objects: the first ones on the screen, and all of them in a file.
 
-use crate::output::{one_line, result::CliError};
+use crate::output::{excerpt, one_line, result::CliError};
 use durable::FileWriter;
 use escrow::{FileLocation, RecordKind};
 use serde::Serialize;
@@ -41,7 +41,7 @@ impl fmt::Display for ImportFinding {
         let ImportFinding { place, kind, name, what } = self;
         // A row that can't be read has no name.
         let separator = if name.is_empty() { "" } else { " " };
-        write!(f, "{place}: {kind}{separator}{name}: {what}")
+        f.write_str(&one_line(&format!("{place}: {kind}{separator}{name}: {what}")))
     }
 }
 
@@ -93,8 +93,11 @@ impl ImportFindings {
     }
 
     pub fn add(&mut self, line: ImportFinding) -> Result<(), CliError> {
+        let key = (line.kind, line.name.clone());
+        let line = ImportFinding { name: excerpt(&line.name), what: excerpt(&line.what), ..line };
         self.file.line(format_args!("{line}"))?;
-        let is_new = match self.objects.entry((line.kind, line.name.clone())) {
+
+        let is_new = match self.objects.entry(key) {
             // what has no name can't be read, and each line is about another one
             _ if line.name.is_empty() => true,
             Entry::Occupied(_) => false,

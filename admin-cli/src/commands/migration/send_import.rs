@@ -155,6 +155,7 @@ impl ImportArgs {
         let is_added =
             |id: &String| self.add_registrars && index.has(RecordKind::Registrar, &id.to_ascii_lowercase());
         let reason = if let Some(id) = plan.missing.keys().find(|id| !is_added(id)) {
+            let id = output::short_line(id);
             format!("the registrar {id} does not exist here; `import dry-run` says how to add it")
         } else if index.target_tlds().is_empty() {
             format!(

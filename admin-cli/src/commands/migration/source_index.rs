@@ -9,7 +9,7 @@ use super::{
     readable_names::{UnreadableName, can_be_registered},
     refusal_lists::ImportFinding,
 };
-use crate::output::result::CliError;
+use crate::output::{result::CliError, short_line};
 use escrow::{
     FileLocation, LostDelegation, ObjectRecord, ParsedRecord, RecordKind, RecordMeta, RecordSource,
     SourceReport, suffixes,
@@ -241,7 +241,7 @@ impl SourceIndex {
             ObjectRecord::Domain(domain) => {
                 self.count_registrars(&domain.past);
                 if loses_hold(&domain.past) {
-                    self.held.push(name.to_owned());
+                    self.held.push(short_line(name));
                 }
                 if let Some(day) = domain.expiry.map(|expiry| expiry.0.div_euclid(DAY_MS)) {
                     let (first, last) = self.expiry_days.unwrap_or((day, day));

@@ -1,5 +1,6 @@
 //! The conflicts between the files and their zones, and the records that are no delegation, as an import lists them.
 
+use crate::output::{excerpt, one_line};
 use escrow::ZoneFinding;
 use serde::Serialize;
 use std::fmt::Write;
@@ -27,7 +28,7 @@ impl ZoneFindingGroup {
     /// `findings` are sorted by kind.
     pub fn all(findings: &[ZoneFinding]) -> Vec<ZoneFindingGroup> {
         let line =
-            |it: &ZoneFinding| ZoneFindingLine { place: it.location.to_string(), text: it.text.clone() };
+            |it: &ZoneFinding| ZoneFindingLine { place: it.location.to_string(), text: excerpt(&it.text) };
         let group = |same: &[ZoneFinding]| ZoneFindingGroup {
             kind: same[0].kind.as_str(),
             what: same[0].kind.heading(),
@@ -40,7 +41,7 @@ impl ZoneFindingGroup {
     pub fn text(&self) -> String {
         let mut out = format!("\n{}: {}\n", self.what, self.count);
         for ZoneFindingLine { place, text } in self.first.iter().take(PRINTED_MAX) {
-            let _ = writeln!(out, "  {place}: {text}");
+            let _ = writeln!(out, "  {place}: {}", one_line(text));
         }
         if self.count > PRINTED_MAX {
             out += "  … and more; --notes FILE writes them all\n";

@@ -9,6 +9,7 @@ use crate::{
     output::{
         Progress,
         columns::KeyValues,
+        excerpt,
         list::{ListArgs, ListOptions, page_by_key},
         result::{CliError, CommandOutput},
     },
@@ -465,7 +466,7 @@ fn render_result(changed: &LabelsChanged, what: &str, tld: &str) -> Result<Comma
         .registered
         .iter()
         .map(|label| format!("registered, and stays so: {}", both_forms(&format!("{label}.{tld}"))));
-    let rejected = changed.rejected.iter().map(|r| format!("refused: {}: {}", r.label, r.failure));
+    let rejected = changed.rejected.iter().map(|r| excerpt(&format!("refused: {}: {}", r.label, r.failure)));
     write_truncated(&mut text, registered, "registered");
     write_truncated(&mut text, rejected, "refused");
     text += &policy::render_warnings(&changed.warnings);
