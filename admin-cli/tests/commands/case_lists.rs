@@ -69,6 +69,7 @@ fn a_label_is_an_entry_only_where_labels_are_expected() {
     }
     assert!(verdict("nic,blocked", ListKind::Labels).starts_with("line 1: the row has 2 cells"));
     assert!(verdict(&"a\n".repeat(20_000), ListKind::Domains).contains("more than 10000 rows"));
+    assert!(verdict(&"a.example ".repeat(110_000), ListKind::Labels).contains("longer than 1 MiB"));
 }
 
 #[test]

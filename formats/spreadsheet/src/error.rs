@@ -32,6 +32,12 @@ impl Error {
         Error { line: Some(line), ..Error::in_file(message) }
     }
 
+    /// The line has more than [`crate::ROW_BYTES_MAX`].
+    pub fn long_line(line: u64) -> Error {
+        let limit = crate::ROW_BYTES_MAX >> 20;
+        Error::fatal(line, format!("the line is longer than {limit} MiB: check that this file is a table"))
+    }
+
     /// An error in one row.
     pub fn in_row(line: u64, message: impl Into<String>) -> Error {
         Error { is_fatal: false, ..Error::fatal(line, message) }

@@ -60,9 +60,7 @@ impl<'a> Lines<'a> {
             let end = chunk.get(length).copied();
             bytes.extend_from_slice(&chunk[..length]);
             if bytes.len() > ROW_BYTES_MAX {
-                let limit = ROW_BYTES_MAX >> 20;
-                let message = format!("the line is longer than {limit} MiB: check that this file is a table");
-                return Err(Error::fatal(number, message));
+                return Err(Error::long_line(number));
             }
 
             self.input.consume(length + usize::from(end.is_some()));

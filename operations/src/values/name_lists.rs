@@ -5,8 +5,8 @@ use crate::cases::{defang, host_of, hosts_file_names, is_comment, words_of};
 use decoding::Encoding;
 use registry::types::url::refang;
 use spreadsheet::{
-    ColumnSpec, CsvRecord, Grid, NoticeEffect, TableLayout, TableNotice, UPLOADED_WORKBOOK_BYTES_MAX,
-    is_formula_error, same_word,
+    ColumnSpec, CsvRecord, Grid, NoticeEffect, ROW_BYTES_MAX, TableLayout, TableNotice,
+    UPLOADED_WORKBOOK_BYTES_MAX, is_formula_error, same_word,
 };
 use std::{collections::BTreeSet, net::IpAddr};
 
@@ -189,6 +189,12 @@ impl NameList {
 
     /// `column` is the title or the number of the column with the names, if the user has chosen one.
     pub fn parse(text: &str, kind: ListKind, column: Option<&str>) -> Result<NameList, NameListError> {
+        // This comes first, because every later step works on whole lines.
+        let mut lines = text.lines().flat_map(|line| line.split('\r')).zip(1..);
+        if let Some((_, number)) = lines.find(|(line, _)| line.len() > ROW_BYTES_MAX) {
+            return Err(spreadsheet::Error::long_line(number).into());
+        }
+
         let mut list = NameList::default();
         match kind.enumeration(text).filter(|_| column.is_none()) {
             Some(names) => list.names.extend(names.into_iter().map(str::to_owned)),
