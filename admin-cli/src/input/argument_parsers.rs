@@ -12,6 +12,8 @@ pub enum ArgumentError {
     ContactPrefix,
     #[error("write OLD=NEW, with two clIDs")]
     RegistrarMapping,
+    #[error("write ROLE=TITLE, such as expiry=Paid or ignore=Type")]
+    ColumnChoice,
     #[error("write a date such as 2030-01-31")]
     Date,
     #[error("write a country code of ISO 3166-1, such as DK")]
@@ -34,6 +36,12 @@ pub fn name(text: &str) -> Result<String, std::convert::Infallible> {
 pub fn contact_prefix(text: &str) -> Result<String, ArgumentError> {
     let is_valid = !text.is_empty() && registry::contact::is_handle(&format!("{text}123"));
     if is_valid { Ok(text.to_owned()) } else { Err(ArgumentError::ContactPrefix) }
+}
+
+pub fn column_choice(text: &str) -> Result<(String, String), ArgumentError> {
+    let parts = text.split_once('=').filter(|(_, title)| !title.trim().is_empty());
+    let (role, title) = parts.ok_or(ArgumentError::ColumnChoice)?;
+    Ok((role.trim().to_owned(), title.trim().to_owned()))
 }
 
 pub fn registrar_mapping(text: &str) -> Result<(String, String), ArgumentError> {

@@ -14,7 +14,7 @@ use crate::{
 };
 use decoding::Encoding;
 use ring::digest::{Context, SHA256};
-use spreadsheet::FileKind;
+use spreadsheet::{ColumnChoice, FileKind};
 use std::{
     collections::BTreeMap,
     fmt,
@@ -158,6 +158,23 @@ impl RecordSource {
         }
         self.defaults = defaults;
         self.zone_files = zone_files;
+    }
+
+    /// The first of the chosen columns that no table has, or whose role that table lacks.
+    ///
+    /// # Errors
+    /// A table's header can't be read.
+    pub fn unused_column(&self) -> Result<Option<&ColumnChoice>, SourceError> {
+        let choices = &self.defaults.columns;
+        if choices.is_empty() {
+            return Ok(None);
+        }
+        let readers = match &self.input {
+            Input::Folder(tables) => tables.readers()?,
+            Input::Cocca(export) => export.readers()?,
+            Input::Deposit(_) | Input::ZoneFile(_) => Vec::new(),
+        };
+        Ok(choices.iter().find(|choice| !readers.iter().any(|reader| reader.follows(choice))))
     }
 
     /// Whether [`RecordSource::complete`] applies. Other files are imported as they are, with only the hosts they list.

@@ -30,10 +30,26 @@ impl ColumnSpec {
     }
 }
 
+/// What a user says that a column is.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ColumnChoice {
+    /// A name of one of the layout's columns, or `ignore`.
+    pub role: String,
+    /// As the header has it.
+    pub title: String,
+}
+
+impl ColumnChoice {
+    pub fn ignores(&self) -> bool {
+        same_word(&self.role, "ignore")
+    }
+}
+
 /// The columns of a table, and what it may contain besides them.
 #[derive(Clone, Debug, Default)]
 pub struct TableLayout {
     pub(crate) columns: Vec<ColumnSpec>,
+    choices: Vec<ColumnChoice>,
     pub(crate) ignores_unknown: bool,
     pub(crate) is_header_optional: bool,
     pub(crate) has_comments: bool,
@@ -52,6 +68,11 @@ impl TableLayout {
     /// A table with a header, which names only these columns, in any order.
     pub fn new(columns: impl Into<Vec<ColumnSpec>>) -> TableLayout {
         TableLayout { columns: columns.into(), ..TableLayout::default() }
+    }
+
+    /// A choice goes before the names of the columns. One with a role that the layout lacks is for another table.
+    pub fn choose(self, choices: &[ColumnChoice]) -> TableLayout {
+        TableLayout { choices: choices.to_vec(), ..self }
     }
 
     /// Other columns get a notice instead of an error.
@@ -116,15 +137,40 @@ impl TableLayout {
 
     /// For each cell of a header, the index of its column.
     pub(crate) fn matches(&self, cells: &[String]) -> Vec<Option<usize>> {
-        let own = |cell: &String| self.columns.iter().position(|column| same_word(column.name, cell));
+        let chosen: Vec<_> =
+            cells.iter().filter_map(|cell| self.column_of(&self.choice_for(cell)?.role)).collect();
+        let own = |cell: &String| match self.choice_for(cell) {
+            Some(choice) => self.column_of(&choice.role),
+            None => self.column_named(cell).filter(|index| !chosen.contains(index)),
+        };
         let mut found: Vec<_> = cells.iter().map(own).collect();
+
         let taken: Vec<_> = (0..self.columns.len()).map(|index| found.contains(&Some(index))).collect();
-        for (found, cell) in found.iter_mut().zip(cells).filter(|(found, _)| found.is_none()) {
+        for (found, cell) in found.iter_mut().zip(cells) {
+            if found.is_some() || self.choice_for(cell).is_some() {
+                continue;
+            }
             *found = self.columns.iter().zip(&taken).position(|(column, is_taken)| {
                 !is_taken && column.aliases.iter().any(|alias| same_word(alias, cell))
             });
         }
         found
+    }
+
+    pub(crate) fn choice_for(&self, title: &str) -> Option<&ColumnChoice> {
+        self.choices.iter().find(|choice| {
+            same_word(&choice.title, title) && (choice.ignores() || self.column_of(&choice.role).is_some())
+        })
+    }
+
+    fn column_named(&self, name: &str) -> Option<usize> {
+        self.columns.iter().position(|column| same_word(column.name, name))
+    }
+
+    /// The column with this name, or else with this alias.
+    fn column_of(&self, role: &str) -> Option<usize> {
+        let has_alias = |column: &ColumnSpec| column.aliases.iter().any(|alias| same_word(alias, role));
+        self.column_named(role).or_else(|| self.columns.iter().position(has_alias))
     }
 }
 

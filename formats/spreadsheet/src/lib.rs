@@ -28,7 +28,7 @@ pub use csv_writer::{CsvCell, CsvWriter, line};
 pub use date_order::{DateOrder, parse_table_day, parse_table_time};
 pub use detect_file_type::{FileKind, file_kind};
 pub use error::{Error, NoticeEffect, TableNotice};
-pub use expected_columns::{ColumnSpec, TableLayout, is_formula_error, same_word};
+pub use expected_columns::{ColumnChoice, ColumnSpec, TableLayout, is_formula_error, same_word};
 pub use grid::Grid;
 pub use input_source::{TableSource, to_text};
 pub use parse_dates::{ParseTimeError, parse_time};

@@ -1,7 +1,8 @@
 //! The rows of a table, with their cells by column name.
 
 use crate::{
-    CsvRecord, CsvRecords, DateOrder, Error, NoticeEffect, TableLayout, TableNotice, TableSource,
+    ColumnChoice, CsvRecord, CsvRecords, DateOrder, Error, NoticeEffect, TableLayout, TableNotice,
+    TableSource,
     detect_header::{self, ColumnSlot, RowFormat},
     expected_columns::{FORMULA_ERRORS, is_comment, is_null},
     split_csv_cells::{has_line_break, trim},
@@ -149,6 +150,11 @@ impl<'a> TableReader<'a> {
 
     pub fn has(&self, column: &str) -> bool {
         self.columns().contains(&column)
+    }
+
+    /// Whether a choice of the layout applies to one of the file's columns.
+    pub fn follows(&self, choice: &ColumnChoice) -> bool {
+        self.header().iter().any(|title| self.layout.choice_for(title) == Some(choice))
     }
 
     /// The header as it is written. It is empty if the file has none.

@@ -72,7 +72,7 @@ pub async fn run(
         .retain(|id, _| !(add_registrars && index.has(RecordKind::Registrar, &id.to_ascii_lowercase())));
     let is_clean = plan.refused.count == 0 && plan.missing.is_empty() && index.reading.unread.is_empty();
     let conclusion = if !index.reading.unread.is_empty() {
-        " Data that is not read stops `import run`: rename or remove it in the files."
+        " Data that is not read stops `import run`: correct it, or name its column with --column ROLE=TITLE or --column ignore=TITLE."
     } else if index.without_address > 0 {
         // The warning about them names the remedy.
         ""

@@ -21,6 +21,7 @@ use operations::{
 };
 use registry::{DomainName, zone::OwnRecord};
 use ring::digest::{Context, SHA256};
+use spreadsheet::ColumnChoice;
 use std::{collections::HashSet, path::PathBuf, sync::Arc};
 
 /// How many names one request looks up.
@@ -179,6 +180,12 @@ impl ImportSource {
 fn open_source(files: &SourceArgs) -> Result<RecordSource, CliError> {
     let mut source = open_path(files)?;
     source.set_supplements(files.supplements.defaults(), files.supplements.zone_files());
+    if let Some(ColumnChoice { role, title }) = source.unused_column()? {
+        return Err(CliError::Usage(format!(
+            "--column: no table has a column {title:?} that can have the role {role:?}. Give its title as in the \
+             header, and a role such as domain, expiry, owner, email or ignore"
+        )));
+    }
     Ok(source)
 }
 

@@ -1,4 +1,4 @@
-//! The options that supply what the files lack: zone files, their encoding, and default values.
+//! The options that supply what the files lack: zone files, their encoding, the roles of columns, and default values.
 
 use crate::{input::argument_parsers, output::result::CliError};
 use clap::Args;
@@ -6,6 +6,7 @@ use config::command_hint::quote;
 use decoding::Encoding;
 use escrow::{OldZones, RecordTime, SourceDefaults, SourceError};
 use serde::{Deserialize, Serialize};
+use spreadsheet::ColumnChoice;
 use std::path::{Path, PathBuf};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Args, Serialize, Deserialize)]
@@ -16,6 +17,10 @@ pub struct Supplements {
     /// The encoding of the tables and zone files that state none, as windows-1250 [default: UTF-8]
     #[arg(long, value_name = "NAME")]
     pub encoding: Option<Encoding>,
+    /// What a column is for, by its title, as expiry=Paid. The roles are the columns' usual names, and ignore
+    #[arg(long = "column", value_name = "ROLE=TITLE", value_parser = argument_parsers::column_choice)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    columns: Vec<(String, String)>,
     /// The registrar of each object that has none in the files
     #[arg(long, value_name = "CLID")]
     default_registrar: Option<String>,
@@ -57,12 +62,15 @@ impl Supplements {
     }
 
     pub fn defaults(&self) -> SourceDefaults {
+        let choice =
+            |(role, title): &(String, String)| ColumnChoice { role: role.clone(), title: title.clone() };
         SourceDefaults {
             registrar: self.default_registrar.clone(),
             expiry: self.default_expiry,
             created: self.default_created,
             city: self.default_city.clone(),
             country: self.default_country.clone(),
+            columns: self.columns.iter().map(choice).collect(),
         }
     }
 
@@ -89,7 +97,8 @@ impl Supplements {
             ("--default-city", self.default_city.clone()),
             ("--default-country", self.default_country.clone()),
         ];
-        all.into_iter().filter_map(|(name, value)| Some((name, value?))).collect()
+        let columns = self.columns.iter().map(|(role, title)| ("--column", format!("{role}={title}")));
+        all.into_iter().filter_map(|(name, value)| Some((name, value?))).chain(columns).collect()
     }
 
     /// Adds the files of `--delegations`.

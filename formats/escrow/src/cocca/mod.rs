@@ -61,6 +61,15 @@ impl CoccaExport {
         self.files.iter().map(|(_, path)| path.as_path())
     }
 
+    /// Reads each file up to its header.
+    pub fn readers(&self) -> Result<Vec<TableReader<'static>>, SourceError> {
+        self.files.iter().map(|(table, path)| open(path, &self.layout(*table))).collect()
+    }
+
+    fn layout(&self, table: CoccaTable) -> TableLayout {
+        table.layout().encoding(self.encoding).choose(&self.defaults.columns)
+    }
+
     fn path(&self, table: CoccaTable) -> Option<&Path> {
         self.files.iter().find(|(listed, _)| *listed == table).map(|(_, path)| path.as_path())
     }
@@ -104,7 +113,7 @@ impl CoccaExport {
             log.assumed(&FileLocation { file: display_name(path), line: 0 }, message);
         }
         let date_order = LazyCell::new(|| {
-            let reader = open(self.path(CoccaTable::Domains)?, &CoccaTable::Domains.layout()).ok()?;
+            let reader = open(self.path(CoccaTable::Domains)?, &self.layout(CoccaTable::Domains)).ok()?;
             reader.date_order(&["create_date", "expiry_date"])
         });
         self.rows(CoccaTable::Domains, log, &mut |location, row| {
@@ -143,7 +152,7 @@ impl CoccaExport {
         let Some(path) = self.path(table) else { return Ok(()) };
         let file = display_name(path);
         let part = list_input_files::file_name(path);
-        let mut reader = open(path, &table.layout().encoding(self.encoding))?;
+        let mut reader = open(path, &self.layout(table))?;
 
         let mut lines = if log.is_enabled() {
             LineCensus::from_file(path, self.encoding)?
@@ -171,7 +180,7 @@ impl CoccaExport {
                     span = census::line_span(known.chain(row.ignored().map(|(_, value)| value)));
                     // the reader has its own notice for columns without a name
                     let names = row.ignored().filter_map(|(at, _)| header.get(at));
-                    for name in names.filter(|name| !name.is_empty()) {
+                    for name in names.filter(|name| !name.is_empty() && !self.defaults.ignores_column(name)) {
                         log.lost(&location, unknown_column(name));
                     }
                 }

@@ -1,6 +1,10 @@
 //! Values that the user gives for objects whose files have none.
 
 use crate::{ContactRecord, ObjectRecord, RecordTime, source_report::ObjectDiagnostics};
+use spreadsheet::{ColumnChoice, same_word};
+
+/// Titles of columns with free text for staff, which no object has a field for.
+const REMARKS: [&str; 6] = ["note", "notes", "comment", "comments", "remark", "remarks"];
 
 /// Each stands for the option `--default-…` of an import. A value in the files always wins.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -13,11 +17,20 @@ pub struct SourceDefaults {
     pub city: Option<String>,
     /// ISO 3166-1, two letters.
     pub country: Option<String>,
+    /// The option `--column`.
+    pub columns: Vec<ColumnChoice>,
 }
 
 impl SourceDefaults {
     pub fn is_empty(&self) -> bool {
         *self == SourceDefaults::default()
+    }
+
+    /// Whether the values of an unknown column are no loss.
+    pub(crate) fn ignores_column(&self, title: &str) -> bool {
+        let chosen =
+            self.columns.iter().filter(|choice| choice.ignores()).map(|choice| choice.title.as_str());
+        chosen.chain(REMARKS).any(|ignored| same_word(ignored, title))
     }
 
     /// The sponsor of a row. Readers ask for it themselves, because no object can be without one.

@@ -15,7 +15,7 @@ use crate::{
     source_report::{Diagnostics, sanitize},
 };
 use decoding::Encoding;
-use spreadsheet::{FileKind, SheetSummary, same_word};
+use spreadsheet::{FileKind, SheetSummary, TableReader, same_word};
 use std::{
     collections::HashMap,
     fs::File,
@@ -148,7 +148,9 @@ impl TableSet {
         let Some(table) = self.tables.iter().find(|table| table.kind == RecordKind::Domain) else { return };
 
         // Reading the table reports what is wrong with its header.
-        let Ok(reader) = read::open(table, FlatSheet::all_columns(), true) else { return };
+        let Ok(reader) = read::open(table, FlatSheet::all_columns(), &self.defaults.columns, true) else {
+            return;
+        };
         let has_contacts = self.has(RecordKind::Contact);
         if !reader.header().is_empty() && (is_meant || FlatSheet::is_evident(&reader, has_contacts)) {
             self.flat = Some(FlatSheet::from_header(&reader, has_contacts));
@@ -159,9 +161,17 @@ impl TableSet {
     pub fn set_defaults(&mut self, defaults: SourceDefaults) {
         self.defaults = defaults;
         self.handles = OnceLock::new();
-        if self.flat.is_none() {
-            self.detect_flat_sheet(true);
-        }
+        self.detect_flat_sheet(true);
+    }
+
+    /// Reads each table up to its header.
+    pub fn readers(&self) -> Result<Vec<TableReader<'static>>, SourceError> {
+        self.tables.iter().map(|file| self.table(file, true).open()).collect()
+    }
+
+    fn table<'t>(&'t self, file: &'t TableFile, has_nulls: bool) -> Table<'t> {
+        let flat = if file.kind == RecordKind::Domain { self.flat } else { None };
+        Table { file, has_nulls, defaults: &self.defaults, flat }
     }
 
     pub fn is_flat(&self) -> bool {
@@ -234,12 +244,7 @@ impl TableSet {
         let is_old_export =
             self.tables.iter().any(|table| table.kind == RecordKind::Domain && table.is_old_export());
         for file in &self.tables {
-            let table = Table {
-                file,
-                has_nulls: !(is_old_export && file.is_old_export()),
-                defaults: &self.defaults,
-                flat: if file.kind == RecordKind::Domain { self.flat } else { None },
-            };
+            let table = self.table(file, !(is_old_export && file.is_old_export()));
             let no_handles = HashMap::new();
             let handles = match table.flat {
                 Some(_) => self.handles.get_or_init(|| table.handles()).as_ref().map_err(Clone::clone)?,
@@ -271,7 +276,7 @@ fn only_flat_sheet(path: &Path, sheets: &[SheetSummary]) -> Option<String> {
             sheet: Some(sheet.name.clone()),
             encoding: None,
         };
-        read::open(&table, FlatSheet::all_columns(), true)
+        read::open(&table, FlatSheet::all_columns(), &[], true)
             .is_ok_and(|reader| reader.has("domain") || reader.has("name"))
     };
     let mut fitting = Vec::from_iter(sheets);
@@ -296,7 +301,7 @@ fn has_other_tables_beside(path: &Path) -> bool {
 
 /// Whether a sheet has the header of its kind.
 fn is_table(table: &TableFile) -> bool {
-    read::open(table, read::plain_columns(table.kind, &SourceDefaults::default()), true).is_ok()
+    read::open(table, read::plain_columns(table.kind, &SourceDefaults::default()), &[], true).is_ok()
 }
 
 fn kind_of(name: &str) -> Option<RecordKind> {

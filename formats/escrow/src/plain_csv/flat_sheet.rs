@@ -8,21 +8,45 @@ use spreadsheet::{ColumnSpec, TableReader, same_word};
 
 /// Each column of the registrant, with its other names.
 const REGISTRANT: [(&str, &[&str]); 13] = [
-    ("registrant_name", &["holder", "owner"]),
+    ("registrant_name", &["holder", "owner", "holder_name", "owner_name"]),
     (
         "registrant_org",
-        &["org", "organisation", "organization", "registrant_organisation", "registrant_organization"],
+        &[
+            "org",
+            "organisation",
+            "organization",
+            "organisation_name",
+            "organization_name",
+            "registrant_organisation",
+            "registrant_organization",
+            "company",
+            "company_name",
+        ],
     ),
-    ("registrant_street1", &["street1", "street", "address", "registrant_street", "registrant_address"]),
-    ("registrant_street2", &["street2"]),
-    ("registrant_street3", &["street3"]),
+    (
+        "registrant_street1",
+        &[
+            "street1",
+            "street",
+            "street_address",
+            "address",
+            "address1",
+            "registrant_street",
+            "registrant_address",
+        ],
+    ),
+    ("registrant_street2", &["street2", "address2"]),
+    ("registrant_street3", &["street3", "address3"]),
     ("registrant_city", &["city", "town"]),
-    ("registrant_state", &["province"]),
-    ("registrant_postal_code", &["postal_code", "postcode", "zip"]),
-    ("registrant_country", &["country"]),
-    ("registrant_voice", &["voice", "phone", "telephone", "registrant_phone"]),
-    ("registrant_fax", &["fax"]),
-    ("registrant_email", &["email", "email_address"]),
+    ("registrant_state", &["state", "province", "state/province", "region"]),
+    ("registrant_postal_code", &["postal_code", "postcode", "zip", "zip_code"]),
+    ("registrant_country", &["country", "country_code"]),
+    (
+        "registrant_voice",
+        &["voice", "phone", "phone_number", "telephone", "telephone_number", "registrant_phone"],
+    ),
+    ("registrant_fax", &["fax", "fax_number"]),
+    ("registrant_email", &["email", "email_address", "contact_email", "owner_email", "holder_email"]),
     ("registrant_kind", &[]),
 ];
 
@@ -74,8 +98,27 @@ impl FlatSheet {
         let aliases = |name| -> &'static [&'static str] {
             match name {
                 "domain" => &["domain_name"],
-                "expiry" => &["expires", "expiry_date", "expiration", "expiration_date"],
-                "created" => &["registered", "creation_date", "registration_date"],
+                "expiry" => &[
+                    "expires",
+                    "expiry_date",
+                    "expiration",
+                    "expiration_date",
+                    "expires_on",
+                    "valid_to",
+                    "valid_until",
+                    "end_date",
+                    "renewal_date",
+                ],
+                "created" => &[
+                    "registered",
+                    "creation_date",
+                    "registration_date",
+                    "registered_on",
+                    "created_on",
+                    "valid_from",
+                    "start_date",
+                ],
+                "registrar" => &["sponsor", "sponsoring_registrar"],
                 _ => &[],
             }
         };

@@ -14,7 +14,7 @@ use crate::{
     read_any_format::ParsedRecord,
     source_report::{Diagnostics, sanitize},
 };
-use spreadsheet::{ColumnSpec, TableLayout, TableReader};
+use spreadsheet::{ColumnChoice, ColumnSpec, TableLayout, TableReader};
 use std::{
     cell::LazyCell,
     collections::{HashMap, HashSet},
@@ -47,9 +47,10 @@ type RowVisitor<'v, E> = &'v mut dyn FnMut(&FileLocation, Result<&Cells<'_>, Rec
 pub(super) fn open(
     table: &TableFile,
     columns: Vec<ColumnSpec>,
+    choices: &[ColumnChoice],
     has_nulls: bool,
 ) -> Result<TableReader<'static>, SourceError> {
-    let mut layout = TableLayout::new(columns).ignore_unknown_columns().encoding(table.encoding);
+    let mut layout = TableLayout::new(columns).choose(choices).ignore_unknown_columns().encoding(table.encoding);
     if has_nulls {
         layout = layout.nulls();
     }
@@ -136,12 +137,13 @@ impl Table<'_> {
         })
     }
 
-    fn open(&self) -> Result<TableReader<'static>, SourceError> {
+    pub fn open(&self) -> Result<TableReader<'static>, SourceError> {
+        let choices = &self.defaults.columns;
         let Some(flat) = self.flat else {
-            return open(self.file, plain_columns(self.file.kind, self.defaults), self.has_nulls);
+            return open(self.file, plain_columns(self.file.kind, self.defaults), choices, self.has_nulls);
         };
 
-        let reader = open(self.file, flat.columns(), self.has_nulls)?;
+        let reader = open(self.file, flat.columns(), choices, self.has_nulls)?;
         let location = FileLocation { file: self.file.name(), line: reader.header_line() };
         if ["domain", "name", "registrant_name"].iter().all(|column| reader.has(column)) {
             let message = "beside \"domain\", the column \"name\" has the registrant's name, but so has another \
@@ -154,7 +156,7 @@ impl Table<'_> {
         for (column, has_default) in needed {
             if !has_default && !reader.has(column) {
                 let message = format!(
-                    "the header lacks the column {column:?}: add it, rename the one that is meant, or give --default-{column}"
+                    "the header lacks the column {column:?}: add it, name the one that is meant with --column {column}=TITLE, or give --default-{column}"
                 );
                 return Err(SourceError::at(&location, message));
             }
@@ -222,7 +224,9 @@ impl Table<'_> {
             log.read(&part, lines.take(line, span));
 
             let names = row.ignored().filter_map(|(at, _)| header.get(at));
-            for name in names.filter(|name| log.is_enabled() && !name.is_empty()) {
+            for name in names
+                .filter(|name| log.is_enabled() && !name.is_empty() && !self.defaults.ignores_column(name))
+            {
                 log.lost(&location, format!("values in the unknown column {:?} of {part}", sanitize(name)));
             }
 

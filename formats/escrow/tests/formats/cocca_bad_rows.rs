@@ -103,7 +103,7 @@ fn reports_unassigned_contact_details_as_loss() {
 
 #[test]
 fn unknown_files_columns_with_values_and_missing_glue_are_a_loss() {
-    let domains = "name,registrar_id,expiry_date,remark,unused,,NameServer_1,NameServer_13\n\
+    let domains = "name,registrar_id,expiry_date,segment,unused,,NameServer_1,NameServer_13\n\
         a.test,alpha,2028-01-01,\"two\nlines\",,,ns.b.test,\n\
         b.test,beta,2028-01-01,,,stray,,NS.A.test.\n";
     let hosts = "name,addresses\nns.a.test,192.0.2.1\nns.a.test,192.0.2.2\nns.elsewhere.test,192.0.2.3\n";
@@ -112,7 +112,7 @@ fn unknown_files_columns_with_values_and_missing_glue_are_a_loss() {
     read.assert_losses(&[
         (0, "the file Ledger.csv"),
         (2, "the glue of a name server"),
-        (2, "values in the column \"remark\""),
+        (2, "values in the column \"segment\""),
         (4, "a value in a column without a name"),
     ]);
     assert_begin(&read.errors, &[(4, "ns.elsewhere.test: no domain uses it")]);

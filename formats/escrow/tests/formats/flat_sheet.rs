@@ -2,6 +2,7 @@
 
 use crate::{ReadResult, assert_refused, folder, read, time};
 use escrow::{RecordKind, RecordSource, SourceDefaults};
+use spreadsheet::ColumnChoice;
 
 const HEADER: &str =
     "name,registrar,expiry,registrant_name,registrant_email,registrant_city,registrant_country\n";
@@ -64,12 +65,55 @@ fn usual_names_of_columns_are_understood() {
 }
 
 #[test]
+fn usual_titles_and_a_column_of_notes_need_no_option() {
+    let read = sheet(
+        "Domain name,Sponsor,Start Date,Valid to,Organization name,State,Country code,Notes\n\
+         a.test,alpha,2001-01-01,2030-01-31,School,CA,US,ask Ann\n",
+    );
+    assert_eq!(read.audit.losses().count(), 0);
+    let domain = read.domain("a.test");
+    assert_eq!(domain.past.created, time("2001-01-01T00:00:00Z"));
+    assert_eq!(domain.expiry, time("2030-01-31T00:00:00Z"));
+    let postal = &read.contact(&domain.registrant.as_ref().unwrap().to_lowercase()).postal[0];
+    assert_eq!(postal.name, "School");
+    assert_eq!(postal.address.state.as_deref(), Some("CA"));
+    assert_eq!(postal.address.country, "US");
+}
+
+#[test]
+fn a_chosen_role_goes_before_the_title_and_must_fit_a_column() {
+    let rows = "Web,Registrar,Expiry,Paid,State,Type\na.test,alpha,2029-01-01,2030-01-31,active,school\n";
+    let files = folder(&[("list.csv", rows)]);
+    let open = |choices: &[(&str, &str)]| {
+        let choice =
+            |(role, title): &(&str, &str)| ColumnChoice { role: (*role).into(), title: (*title).into() };
+        let columns = choices.iter().map(choice).collect();
+        let mut source = RecordSource::open(&files.path().join("list.csv")).unwrap();
+        source.set_supplements(SourceDefaults { columns, ..SourceDefaults::default() }, Vec::new());
+        source
+    };
+
+    let source = open(&[("domain", "web"), ("expires", "Paid"), ("ignore", "State"), ("ignore", "Type")]);
+    assert_eq!(source.unused_column().unwrap(), None);
+    let read = ReadResult::from_source(&source).unwrap();
+    assert_eq!(read.domain("a.test").expiry, time("2030-01-31T00:00:00Z"));
+    assert_eq!(read.domain("a.test").registrant, None);
+    let losses: Vec<_> = read.audit.losses().map(|notice| notice.message.as_str()).collect();
+    assert_eq!(losses, ["values in the unknown column \"Expiry\" of list.csv"]);
+
+    for (role, title) in [("expiry", "Payed"), ("colour", "Type")] {
+        let source = open(&[("domain", "Web"), (role, title)]);
+        assert_eq!(source.unused_column().unwrap().unwrap().title, title);
+    }
+}
+
+#[test]
 fn defaults_fill_only_what_is_missing() {
     let rows = "domain,expiry,owner,email,country\na.test,,Ada,a@example.net,\nb.test,2031-01-01,Bob,b@example.net,NO\n";
     let files = folder(&[("domains.csv", rows)]);
     assert_refused(
         &files,
-        "the header lacks the column \"registrar\": add it, rename the one that is meant, or give",
+        "the header lacks the column \"registrar\": add it, name the one that is meant with --column registrar=TITLE, or give",
     );
 
     let mut source = RecordSource::open(files.path()).unwrap();
@@ -79,6 +123,7 @@ fn defaults_fill_only_what_is_missing() {
         created: time("2001-01-01T00:00:00Z"),
         city: Some("Århus".into()),
         country: Some("DK".into()),
+        columns: Vec::new(),
     };
     source.set_supplements(defaults, Vec::new());
     let read = ReadResult::from_source(&source).unwrap();
