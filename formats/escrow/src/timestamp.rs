@@ -112,6 +112,9 @@ mod tests {
         {
             assert_eq!(RecordTime::parse(text), None, "{text}");
         }
+        for never in ["9999-12-31", "9999-12-31T23:59:59Z"] {
+            assert_eq!(RecordTime::parse(never), Some(RecordTime(registry::Timestamp::LAST.0)), "{never}");
+        }
         assert_eq!(RecordTime(1_769_860_800_000).to_string(), "2026-01-31T12:00:00.000Z");
     }
 }

@@ -42,8 +42,6 @@ pub(crate) enum Cause {
     UnknownZone,
     #[error("is not a day or time that exists")]
     Impossible,
-    #[error("is too far in the future")]
-    OutOfRange,
 }
 
 /// An instant. Without an offset it is in UTC, and without a time it is the start of the day.
@@ -98,7 +96,11 @@ fn instant(text: &str) -> Result<Timestamp, Cause> {
 
     let civil =
         DateTime::new(year, month, day, hour, minute, second, nanosecond).map_err(|_| Cause::Impossible)?;
-    offset(zone).ok_or(Cause::UnknownZone)?.to_timestamp(civil).map_err(|_| Cause::OutOfRange)
+    let offset = offset(zone).ok_or(Cause::UnknownZone)?;
+
+    // Databases write 9999-12-31 for "never". The calendar library ends a day before it.
+    let last = Timestamp::constant(Timestamp::MAX.as_second(), 0);
+    Ok(offset.to_timestamp(civil).unwrap_or(last))
 }
 
 pub(crate) fn is_digits(text: &str) -> bool {

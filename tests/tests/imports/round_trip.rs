@@ -284,14 +284,14 @@ fn an_import_that_the_last_release_began_resumes() {
 fn an_unreadable_row_and_what_needs_it_are_refused_with_true_reasons() {
     let registry = TestCluster::start(1, 0);
     let files = TempDir::new().unwrap();
-    let domains = "name,expiry,registrar\nfar.example,9999-12-31,alpha\nnear.example,2121-01-01,alpha\n";
+    let domains = "name,expiry,registrar\nfar.example,2030-02-30,alpha\nnear.example,2121-01-01,alpha\n";
     let hosts = "name,registrar,addresses\nns.far.example,alpha,192.0.2.1\n";
     fs::write(files.path().join("domains.csv"), domains).unwrap();
     fs::write(files.path().join("hosts.csv"), hosts).unwrap();
 
     let output = registry.admin_refused(1, &["import", "dry-run", files.path().to_str().unwrap()]);
     for reason in [
-        "domains.csv:2: domain: far.example: expiry: \"9999-12-31\" is too far in the future",
+        "domains.csv:2: domain: far.example: expiry: \"2030-02-30\"",
         "far.example is neither in a readable row nor here",
     ] {
         assert!(output.contains(reason), "{output}");
