@@ -16,6 +16,8 @@ pub enum ArgumentError {
     ColumnChoice,
     #[error("write a date such as 2030-01-31")]
     Date,
+    #[error("write an email address, such as hostmaster@nic.example")]
+    Email,
     #[error("write a country code of ISO 3166-1, such as DK")]
     Country,
     #[error("this is not a TOTP secret: 26 or more of the letters A to Z and digits 2 to 7")]
@@ -52,6 +54,11 @@ pub fn registrar_mapping(text: &str) -> Result<(String, String), ArgumentError> 
 /// A date or an instant, as the files of an import can have it.
 pub fn record_time(text: &str) -> Result<escrow::RecordTime, ArgumentError> {
     escrow::RecordTime::parse(text).ok_or(ArgumentError::Date)
+}
+
+pub fn email(text: &str) -> Result<String, ArgumentError> {
+    let address = registry::EmailAddress::parse(text.trim()).ok_or(ArgumentError::Email)?;
+    Ok(address.to_string())
 }
 
 pub fn country(text: &str) -> Result<String, ArgumentError> {

@@ -74,11 +74,11 @@ async fn the_dry_run_of_an_import_states_what_its_renewals_will_cost() {
     write(
         &node,
         "files/domains.csv",
-        "name,created,expiry,registrar\nold.shop,1970-01-01,1970-01-01,gamma\n",
+        "name,created,expiry,registrar\nold.shop,1989-01-01,1990-01-01,gamma\n",
     );
-    expect(&node, "import dry-run files", 0, &["58 years, 551.00 EUR"]).await;
+    expect(&node, "import dry-run files", 0, &["38 years, 361.00 EUR"]).await;
 
     expect(&node, "import run files --reason test", 0, &[]).await;
     advance(&node, 1);
-    expect(&node, "billing accounts", 0, &["-563.00"]).await;
+    expect(&node, "billing accounts", 0, &["-373.00"]).await;
 }

@@ -35,11 +35,17 @@ impl DsDataRecord {
         format!("{} {} {} {}", self.key_tag, self.algorithm, self.digest_type, self.digest)
     }
 
-    pub(crate) fn parse(text: &str, domain: &str) -> Result<DsDataRecord, RecordError> {
-        let malformed =
-            || RecordError::Syntax { text: text.into(), form: "KEYTAG ALGORITHM DIGESTTYPE DIGEST" };
-        let ds = data_for(domain, pasted_record::ds(text).ok_or_else(malformed)?)?;
-        Ok(DsDataRecord::from(&ds))
+    /// `None`: the text is no record. That is a loss, but its domain can come without it.
+    pub(crate) fn parse(
+        text: &str,
+        domain: &str,
+        at: ObjectDiagnostics<'_>,
+    ) -> Result<Option<DsDataRecord>, RecordError> {
+        let Some(record) = pasted_record::ds(text) else {
+            at.lost("a DS record that is not of the form KEYTAG ALGORITHM DIGESTTYPE DIGEST");
+            return Ok(None);
+        };
+        Ok(Some(DsDataRecord::from(&data_for(domain, record)?)))
     }
 }
 
@@ -60,15 +66,23 @@ impl KeyDataRecord {
         format!("{} {} {} {}", self.flags, self.protocol, self.algorithm, self.key)
     }
 
-    pub(crate) fn parse(text: &str, domain: &str) -> Result<KeyDataRecord, RecordError> {
-        let malformed = || RecordError::Syntax { text: text.into(), form: "FLAGS PROTOCOL ALGORITHM KEY" };
-        let key = data_for(domain, pasted_record::key(text).ok_or_else(malformed)?)?;
-        Ok(KeyDataRecord {
+    /// As [`DsDataRecord::parse`].
+    pub(crate) fn parse(
+        text: &str,
+        domain: &str,
+        at: ObjectDiagnostics<'_>,
+    ) -> Result<Option<KeyDataRecord>, RecordError> {
+        let Some(record) = pasted_record::key(text) else {
+            at.lost("a key that is not of the form FLAGS PROTOCOL ALGORITHM KEY");
+            return Ok(None);
+        };
+        let key = data_for(domain, record)?;
+        Ok(Some(KeyDataRecord {
             flags: key.flags,
             protocol: key.protocol,
             algorithm: key.algorithm,
             key: BASE64.encode(&key.key),
-        })
+        }))
     }
 }
 
@@ -92,6 +106,7 @@ impl HostAttrRecord {
         for item in normalize_keywords::items(text) {
             let (name, address) = match item.split_once('=') {
                 Some(both) => both,
+                None if servers.is_empty() => (item, ""),
                 None if item.parse::<IpAddr>().is_ok() || item.contains(':') => ("", item),
                 None => (item, ""),
             };

@@ -15,6 +15,7 @@ mod cocca;
 mod compare_objects;
 mod completion;
 mod counting_reader;
+mod country_names;
 mod delegation;
 mod deposit;
 mod error;
@@ -33,6 +34,7 @@ mod write_any_format;
 mod zone_file;
 
 pub use completion::{LossCause, LostDelegation, SourceDefaults, TargetTlds, ZoneFinding, ZoneFindingKind};
+pub use country_names::country_code;
 pub use deposit::{
     DepositDataModel, DepositExpectations, DepositFinding, DepositHeader, DepositInput, DepositName,
     DepositVerdict, IdnTableRecord, verify_deposit,

@@ -46,7 +46,7 @@ use storage::View;
 pub(crate) enum ConvertError {
     #[error("a contact of type {0:?} does not exist")]
     ContactType(String),
-    #[error("it has no expiry date")]
+    #[error("it has no expiry date, or a placeholder such as 1970-01-01: add one, or give --default-expiry")]
     NoExpiry,
     #[error("the status {0:?} does not exist")]
     Status(String),

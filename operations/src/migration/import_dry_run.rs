@@ -4,7 +4,7 @@ use super::{convert_for_import::Importer, import_batches::find_tlds, import_warn
 use crate::{ApiError, Context, Query, context::scan};
 use escrow::{ObjectRecord, RecordKind, RecordTime};
 use registry::{
-    DomainName, HostId, Refusal, RegistrarId, contact,
+    DomainName, Feature, HostId, Refusal, RegistrarId, contact,
     domain::{self, Domain},
     host,
     import::{self, DryRunResult, ImportItem},
@@ -161,6 +161,8 @@ impl Query for ListImportTlds {
                 tlds.push(ImportTld {
                     name: name.to_string(),
                     has_host_attributes: tld.policy.hosts == HostModel::Attributes,
+                    // ICANN's test of a deposit wants an address for each host in the TLD.
+                    has_optional_glue: !tld.policy.icann && Feature::ImportedGlueIsOptional.is_on(view)?,
                     renews_at_expiry: tld.policy.at_expiry == AtExpiry::Renew,
                     expired_hold_days: tld.policy.expired_hold_days,
                     currencies: tld
@@ -185,6 +187,9 @@ impl Query for ListImportTlds {
 pub struct ImportTld {
     pub name: String,
     pub has_host_attributes: bool,
+    /// Whether imported domains can use a host without an address in another of its domains.
+    #[serde(default)]
+    pub has_optional_glue: bool,
     pub renews_at_expiry: bool,
     /// For how many days an expired domain is on hold, if the TLD doesn't renew it.
     pub expired_hold_days: u16,

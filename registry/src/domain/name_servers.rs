@@ -6,7 +6,7 @@ use super::{
     contact_list_changes::{absent, missing, present, remove},
 };
 use crate::{
-    HostId,
+    Feature, HostId,
     engine::{
         refusal::{CommandField, Refusal, RuleError},
         tables::{HOST, HOST_NAME},
@@ -42,6 +42,14 @@ pub struct HostAttribute {
     pub addresses: Vec<IpAddr>,
 }
 
+/// Which host objects in a TLD of this registry need an address.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum GlueRule {
+    All,
+    /// Only those at or below the domain that uses them.
+    InDomain,
+}
+
 impl Domain {
     pub fn has_name_servers(&self) -> bool {
         !self.hosts.is_empty() || !self.attributes.is_empty()
@@ -62,6 +70,30 @@ impl Domain {
         policy: &Policy,
         requested: &NameServers,
     ) -> Result<(), RuleError> {
+        self.add_servers(db, domain_name, policy, requested, GlueRule::All)
+    }
+
+    /// Other registries have sibling name servers without glue, and resolvers find them through their own domains.
+    pub(crate) fn add_imported_name_servers(
+        &mut self,
+        db: &impl Read,
+        domain_name: &DomainName,
+        policy: &Policy,
+        imported: &NameServers,
+    ) -> Result<(), RuleError> {
+        let glue =
+            if Feature::ImportedGlueIsOptional.is_on(db)? { GlueRule::InDomain } else { GlueRule::All };
+        self.add_servers(db, domain_name, policy, imported, glue)
+    }
+
+    fn add_servers(
+        &mut self,
+        db: &impl Read,
+        domain_name: &DomainName,
+        policy: &Policy,
+        requested: &NameServers,
+        glue: GlueRule,
+    ) -> Result<(), RuleError> {
         let count = match requested {
             NameServers::Objects(names) => names.len(),
             NameServers::Attributes(servers) => servers.len(),
@@ -70,7 +102,9 @@ impl Domain {
             return Err(Refusal::NameHasRecords { name: domain_name.to_string() }.into());
         }
         match (policy.hosts, requested) {
-            (HostModel::Objects, NameServers::Objects(names)) => add_objects(db, &mut self.hosts, names),
+            (HostModel::Objects, NameServers::Objects(names)) => {
+                add_objects(db, domain_name, &mut self.hosts, names, glue)
+            }
             (HostModel::Attributes, NameServers::Attributes(requested)) => {
                 add_attributes(db, domain_name, &mut self.attributes, requested)
             }
@@ -120,7 +154,13 @@ fn ensure_below_limit<T>(
         .map_or(Ok(()), |item| Err(Refusal::TooManyHosts { about, host: name(item).clone(), max: HOSTS_MAX }))
 }
 
-fn add_objects(db: &impl Read, list: &mut Vec<HostId>, names: &[String]) -> Result<(), RuleError> {
+fn add_objects(
+    db: &impl Read,
+    domain_name: &DomainName,
+    list: &mut Vec<HostId>,
+    names: &[String],
+    glue: GlueRule,
+) -> Result<(), RuleError> {
     let before = list.len();
     let about = CommandField::NameServer;
     ensure_below_limit(about, before, names, |name| name)?;
@@ -131,13 +171,17 @@ fn add_objects(db: &impl Read, list: &mut Vec<HostId>, names: &[String]) -> Resu
         match list.iter().position(|known| *known == id) {
             Some(index) if index < before => return Err(present(about, name.as_str())),
             Some(_) => return Err(Refusal::HostRepeated { about, host: name.to_string() }.into()),
-            None if lacks_glue => {
+            None if lacks_glue && (glue == GlueRule::All || is_in_domain(&name, domain_name)) => {
                 return Err(Refusal::GlueMissing { about, host: name.to_string() }.into());
             }
             None => list.push(id),
         }
     }
     Ok(())
+}
+
+fn is_in_domain(name: &DomainName, domain_name: &DomainName) -> bool {
+    name == domain_name || name.is_subdomain_of(domain_name)
 }
 
 fn remove_objects(db: &impl Read, list: &mut Vec<HostId>, names: &[String]) -> Result<(), RuleError> {
@@ -179,7 +223,7 @@ fn validate_glue(
     name: &DomainName,
     addresses: &[IpAddr],
 ) -> Result<(), RuleError> {
-    let is_inside = name == domain_name || name.is_subdomain_of(domain_name);
+    let is_inside = is_in_domain(name, domain_name);
     match addresses.first() {
         None if is_inside => {
             Err(Refusal::GlueMissing { about: CommandField::HostAttribute, host: name.to_string() }.into())

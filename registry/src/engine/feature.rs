@@ -317,6 +317,7 @@ features! {
         "What pays a month that had ended on the day of the payment is no advance, and no invoice deducts an advance of a \
          later month.";
     ReverseChargeAdvances = 10, "A payment in advance from another member state gets an advance invoice with reverse charge.";
+    ImportedGlueIsOptional = 10, "An imported domain can use a name server in another domain that has no address.";
     InnerTldsInheritEscrow = 10, "A TLD without an escrow destination has that of the nearest TLD around it.";
     CreditsReduceUnpaidInvoices = 10, "A credit that names no invoice or entry is for the unpaid invoices, oldest first.";
     BankEncodings = 10, "The encoding that staff name for a bank's statements is remembered.";

@@ -174,7 +174,7 @@ impl ImportedDomain {
         self.keep_deadlines(ctx, &tld, &mut new)?;
 
         let servers = known_servers(ctx, resolver, &tld, &self.name_servers)?;
-        new.add_name_servers(ctx, &name, &tld.policy, &servers)?;
+        new.add_imported_name_servers(ctx, &name, &tld.policy, &servers)?;
 
         // Outdated DS records would be refused as new ones, so they are added after the validation.
         let (old, secdns) = self.split_outdated_ds(&tld);
@@ -451,7 +451,7 @@ pub(super) fn import_name_servers(
         return Ok(());
     }
     let mut new = old.clone();
-    new.add_name_servers(ctx, &name, &tld.policy, &NameServers::Objects(hosts.to_vec()))?;
+    new.add_imported_name_servers(ctx, &name, &tld.policy, &NameServers::Objects(hosts.to_vec()))?;
     if new.hosts != old.hosts {
         write(ctx, &name, Some(&old), Some(&mut new))?;
     }

@@ -104,6 +104,11 @@ fn key_len_range(algorithm: u8, level: u8) -> Option<RangeInclusive<usize>> {
 }
 
 impl DnsKey {
+    /// Returns the first error at the newest feature level.
+    pub fn validate(&self) -> Result<(), DsError> {
+        self.validate_at(NEWEST)
+    }
+
     /// Returns the first error at a feature level, in this order: flags, protocol, algorithm, length.
     pub(crate) fn validate_at(&self, level: u8) -> Result<(), DsError> {
         let DnsKey { flags, protocol, algorithm, .. } = *self;

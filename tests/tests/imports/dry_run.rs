@@ -167,7 +167,6 @@ fn lists_skipped_and_repaired_values() {
     assert_has(&fixture.exported("registrars", "dollar"), &["status=ok"]);
     let compared = fixture.json(0, "import compare files --repair --reason test");
     assert_eq!(noted(&compared, "changed", "telephone number"), ["phone1"]);
-    fixture.text(1, "import compare files --reason test");
 }
 
 fn assert_guessable_codes_are_left_out(fixture: &Fixture) {

@@ -132,8 +132,13 @@ struct FaultyFiles {
     rng: Rng,
     /// Each object's name, and the names that it refers to.
     needs: Vec<(String, Vec<String>)>,
+    /// The name servers of each domain, of which it needs one.
+    servers: Vec<(String, Vec<String>)>,
     bad: BTreeSet<String>,
 }
+
+/// A contact and a host that domains name, and that exist nowhere.
+const ABSENT: [&str; 2] = ["nobody", "ns.nowhere.invalid"];
 
 impl FaultyFiles {
     /// Makes the object faulty once in `odds` times.
@@ -159,7 +164,7 @@ impl FaultyFiles {
             let registrar = sponsor(self);
             let email = if self.maybe_corrupt(&id, 25) { "nowhere" } else { "a@mail.example" };
             let _ = writeln!(contacts, "{id},{registrar},C{seed}x{n}-OLD,2020-01-01,Ada,Riga,LV,{email}");
-            if self.maybe_corrupt(&id, 25) {
+            if n > 0 && self.maybe_corrupt(&id, 25) {
                 let _ = writeln!(contacts, "{id},{registrar},C{seed}y{n}-OLD,2020-01-01,Bo,Lund,SE,{email}");
             }
             self.needs.push((id.clone(), vec![registrar]));
@@ -172,9 +177,9 @@ impl FaultyFiles {
         let mut without_glue = BTreeSet::new();
         for n in 0..15 {
             let name = format!("ns.{}", domain(n));
-            let mut address = if self.maybe_corrupt(&name, 20) { "10.0.0.1" } else { "192.0.2.1" };
-            if !self.bad.contains(&name) && self.rng.below(15) == 0 {
-                address = "";
+            let mut address = "192.0.2.1";
+            if self.rng.below(5) == 0 {
+                address = if n % 2 == 0 { "10.0.0.1" } else { "" };
                 without_glue.insert(name.clone());
             }
             let _ = writeln!(hosts, "{name},beta,{address}");
@@ -188,25 +193,30 @@ impl FaultyFiles {
             let registrar = sponsor(self);
             let mut registrant = handles[usize::try_from(self.rng.below(25)).unwrap()].clone();
             let mut servers = vec![format!("ns.{}", domain(self.rng.below(15))), external[0].clone()];
-            servers.drain(..usize::from(self.rng.below(3) == 0));
-            if without_glue.contains(&servers[0]) {
+            servers.truncate(if self.rng.below(2) == 0 { 1 } else { 2 });
+            let mut expiry = "2030-01-01";
+            match self.rng.below(40) {
+                0 => expiry = "2019-01-01",
+                1 => registrant = ABSENT[0].into(),
+                2 => servers.push(ABSENT[1].into()),
+                3 => servers.clone_from(&external),
+                _ => {}
+            }
+            if expiry == "2019-01-01" || servers == external {
                 self.bad.insert(name.clone());
             }
-            let mut expiry = "2030-01-01";
-            if self.maybe_corrupt(&name, 10) {
-                match self.rng.below(4) {
-                    0 => expiry = "2019-01-01",
-                    1 => registrant = "nobody".into(),
-                    2 => servers.push("ns.nowhere.invalid".into()),
-                    _ => servers.clone_from(&external),
-                }
-            }
+            let named = servers.iter().chain([&registrant]);
+            self.bad.extend(named.filter(|other| ABSENT.contains(&other.as_str())).cloned());
             let _ = writeln!(
                 domains,
                 "{name},{registrar},{expiry},2020-01-01,{registrant},{}",
                 servers.join(" ")
             );
-            self.needs.push((name, [vec![registrar, registrant], servers].concat()));
+            servers.retain(|host| *host != format!("ns.{name}") || !without_glue.contains(host));
+            self.servers.push((name.clone(), servers));
+            // Only a contact whose handle is taken keeps its domains back.
+            let taken = Some(registrant).filter(|handle| handle == "demo-holder");
+            self.needs.push((name, [registrar].into_iter().chain(taken).collect()));
         }
         for (file, text) in
             [("registrars", registrars), ("contacts", contacts), ("hosts", hosts), ("domains", domains)]
@@ -219,6 +229,11 @@ impl FaultyFiles {
         for _ in 0..self.needs.len() {
             for (name, needs) in &self.needs {
                 if needs.iter().any(|other| self.bad.contains(other)) {
+                    self.bad.insert(name.clone());
+                }
+            }
+            for (name, servers) in &self.servers {
+                if servers.iter().all(|host| self.bad.contains(host)) {
                     self.bad.insert(name.clone());
                 }
             }
@@ -251,10 +266,14 @@ fn dry_run_and_import_refuse_the_same_objects() {
         let compared = fixture.json(1, "import compare files --reason test");
         let mut absent = names(&compared["first"]);
         absent.extend(noted(&compared, "ignored", "was not added").iter().map(ToString::to_string));
-        assert_eq!(absent, expected, "seed {seed}");
+        for name in BTreeSet::from_iter(noted(&tried, "changed", "that is refused")) {
+            assert!(absent.remove(&name), "seed {seed}: {name} has lost nothing");
+        }
+        let in_files = expected.into_iter().filter(|name| !ABSENT.contains(&name.as_str()));
+        assert_eq!(absent, in_files.collect::<BTreeSet<_>>(), "seed {seed}");
         domains += import["domains"].as_u64().unwrap();
     }
-    assert!((40..280).contains(&domains), "{domains} of 320 domains came: the files need both kinds");
+    assert!((40..310).contains(&domains), "{domains} of 320 domains came: the files need both kinds");
 }
 
 #[test]

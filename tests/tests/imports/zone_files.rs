@@ -111,7 +111,7 @@ fn a_name_that_would_stop_resolving_is_refused_until_it_is_skipped() {
 
     let files = BESIDE.replace("xx.zone", "xx=xx.zone");
     let lines = refused(&fixture.json(1, &format!("import dry-run {files}")));
-    assert_eq!(lines.len(), 6, "{lines:?}");
+    assert_eq!(lines.len(), 5, "{lines:?}");
     assert_has(
         &lines.join("\n"),
         &[
@@ -120,13 +120,66 @@ fn a_name_that_would_stop_resolving_is_refused_until_it_is_skipped() {
             "held.xx: is delegated, but its status or its expiry",
             "expired.xx: is delegated, but its status or its expiry",
             "web.xx: resolves only through records in the zone, such as web.xx. CNAME",
-            "lame.xx: its name server ns.fine.xx is in a TLD of this registry and has no address",
         ],
     );
 
     let run = format!("import run {files} --reason test");
-    assert_has(&fixture.text(1, &run), &["nothing was done: 6 objects would be refused"]);
+    assert_has(&fixture.text(1, &run), &["nothing was done: 5 objects would be refused"]);
     let next = "--delegations 'xx=xx.zone' --default-registrar alpha";
-    assert_has(&fixture.text(1, &format!("{run} --skip-refused")), &["6 were refused", next]);
+    assert_has(&fixture.text(1, &format!("{run} --skip-refused")), &["5 were refused", next]);
     assert_has(&fixture.exported("domains", "fine.xx"), &["name_servers=a.host.invalid\n"]);
+    assert_has(&fixture.exported("domains", "lame.xx"), &["name_servers=ns.fine.xx\n"]);
+}
+
+#[test]
+fn an_invalid_value_costs_only_its_part() {
+    let fixture = Fixture::start();
+    fixture.create_tld("xx", POLICY);
+    let digest = "A5".repeat(32);
+    fixture.write(
+        "xx.zone",
+        &format!(
+            "$ORIGIN xx.\n@ IN SOA a b 1 1 1 1 1\n\
+             one NS ns1.one\none NS ns2.one\none NS 192.0.2.53.\none DS 1 2 2 {digest}\none DS 2 13 2 {digest}\n\
+             ns1.one A 192.0.2.1\nns1.one A 10.0.0.1\nns2.one A 10.0.0.2\ntwo NS dns.one\n"
+        ),
+    );
+    fixture.write(
+        "names.csv",
+        "Domain,Valid to,Owner,Mail,Phone,City,Country,Type\n\
+         one.xx,2030-01-01,One,one@example.org,+45 12 or 34,Town,Denmark,school\n\
+         two.xx,1970-01-01,Two,,,Town,DK,school\n",
+    );
+    let files = format!("{BESIDE} --column email=Mail --column ignore=Type");
+    assert_has(
+        &refused(&fixture.json(1, &format!("import dry-run {files}"))).concat(),
+        &["two.xx: it has no expiry"],
+    );
+
+    let files = format!("{files} --default-expiry 2031-01-01");
+    let report = fixture.json(1, &format!("import dry-run {files}"));
+    assert_eq!(report["refused"], 1);
+    assert_eq!(noted(&report, "changed", "loses a contact"), ["two.xx"]);
+
+    fixture.import(&format!("{files} --default-email unknown@nic.example --notes notes.txt"));
+    assert_has(
+        &fixture.read("notes.txt"),
+        &[
+            "domain one.xx: has a name server with an invalid name: it is left out (192.0.2.53)",
+            "domain one.xx: has a name server in itself without an address: it is left out (ns2.one.xx)",
+            "domain one.xx: has an invalid DS record: it is left out (1 2 2)",
+            "host ns1.one.xx: has an address that is not public: it is left out (10.0.0.1)",
+            "host dns.one.xx: has no address",
+            "has an invalid phone number: it is left out",
+        ],
+    );
+    assert_has(
+        &fixture.exported("domains", "one.xx"),
+        &["name_servers=ns1.one.xx\n", &format!("ds=2 13 2 {digest}\n")],
+    );
+    assert_has(&fixture.exported("domains", "two.xx"), &["name_servers=dns.one.xx\n", "expiry=2031-01-01T"]);
+    assert_has(&fixture.exported("hosts", "ns1.one.xx"), &["addresses=192.0.2.1\n"]);
+
+    let found = fixture.text(0, "contact search unknown@nic.example --reason test");
+    assert!(found.contains("two.xx") && !found.contains("one.xx"), "{found}");
 }

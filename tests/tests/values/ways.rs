@@ -274,14 +274,25 @@ fn by_import(registry: &TestCluster, objects: &[Object]) -> Vec<Verdict> {
     }
 
     let options = "--tld test --skip-refused --add-registrars --reason test".split(' ');
-    let words = Vec::from_iter(["import", "run", folder.to_str().unwrap()].into_iter().chain(options));
+    let notes = registry.data_dir.join("import-notes.txt");
+    let files = [folder.to_str().unwrap(), "--notes", notes.to_str().unwrap()];
+    let words = Vec::from_iter(["import", "run"].into_iter().chain(files).chain(options));
     let (_, report) = registry.try_admin(1, &words);
     println!("{report}");
     assert!(report.contains("they become A-labels"));
     crate::escrow::run(registry, 1, "import finish 1 --force --reason test", &[]);
 
+    let notes = fs::read_to_string(notes).unwrap();
     let verdict = |object: &Object| {
         import_row(object)?;
+
+        // An import refuses an invalid part by leaving it out.
+        let subject = format!(" {} {}: ", object.noun(), object.key());
+        let is_loss = |line: &&str| line.contains("it is left out") || line.contains(": loses a ");
+        if let Some(line) = notes.lines().filter(is_loss).find(|line| line.contains(&subject)) {
+            return Some(Err(line.to_owned()));
+        }
+
         let request = match object.kind {
             Kind::Contact => json!({"handle": object.id, "reason": "test"}),
             Kind::Registrar => json!({"handle": object.id}),

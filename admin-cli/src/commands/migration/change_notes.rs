@@ -11,10 +11,23 @@ use std::{borrow::Cow, collections::BTreeMap, fmt::Write, path::Path};
 const PRINTED_MAX: usize = 5;
 const KEPT_MAX: usize = 1000;
 
-pub type Note = (ImportEffect, Cow<'static, str>);
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Note {
+    pub effect: ImportEffect,
+    /// Objects are counted by this text, so it has none of their values.
+    pub what: Cow<'static, str>,
+    /// The value that it is about. Never personal data.
+    value: Option<String>,
+}
 
-pub fn note(effect: ImportEffect, what: &'static str) -> Note {
-    (effect, what.into())
+pub fn note(effect: ImportEffect, what: impl Into<Cow<'static, str>>) -> Note {
+    Note { effect, what: what.into(), value: None }
+}
+
+impl Note {
+    pub fn about(self, value: &str) -> Note {
+        Note { value: Some(excerpt(value)), ..self }
+    }
 }
 
 /// The objects that one note is about.
@@ -26,6 +39,9 @@ pub struct NoteGroup {
     pub count: u64,
     /// The first ones.
     names: Vec<String>,
+    /// For each name, the value that the note is about.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    values: Vec<String>,
 }
 
 pub struct Notes {
@@ -46,18 +62,21 @@ impl Notes {
         name: &str,
         notes: Vec<Note>,
     ) -> Result<(), CliError> {
-        for (effect, what) in notes {
-            self.file.line(format_args!("{location}: {kind} {name}: {what}"))?;
+        for Note { effect, what, value } in notes {
+            let detail = value.as_ref().map(|value| format!(" ({value})")).unwrap_or_default();
+            self.file.line(format_args!("{location}: {kind} {name}: {what}{detail}"))?;
             let group = self.groups.entry((effect, kind, what)).or_insert_with_key(|(.., what)| NoteGroup {
                 effect,
                 kind,
                 what: what.to_string(),
                 count: 0,
                 names: Vec::new(),
+                values: Vec::new(),
             });
             group.count += 1;
             if group.names.len() < KEPT_MAX {
                 group.names.push(excerpt(name));
+                group.values.extend(value);
             }
         }
         Ok(())
@@ -87,11 +106,16 @@ impl Notes {
     pub fn text(&self) -> String {
         let mut out = String::new();
         let mut last = None;
-        for NoteGroup { effect, kind, what, count, names } in self.groups.values() {
+        for NoteGroup { effect, kind, what, count, names, values } in self.groups.values() {
             if last.replace(*effect) != Some(*effect) {
                 let _ = writeln!(out, "\n{}:", heading(*effect));
             }
-            let first = one_line(&names[..names.len().min(PRINTED_MAX)].join(", "));
+            let entry = |(n, name): (usize, &String)| match values.get(n) {
+                Some(value) => format!("{name} [{value}]"),
+                None => name.clone(),
+            };
+            let first = Vec::from_iter(names.iter().take(PRINTED_MAX).enumerate().map(entry));
+            let first = one_line(&first.join(", "));
             let more = if names.len() > PRINTED_MAX { ", …" } else { "" };
             let _ = match count {
                 1 => writeln!(out, "  the {kind} {first}: {what}"),

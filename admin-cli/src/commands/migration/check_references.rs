@@ -4,6 +4,7 @@
 use super::{
     change_notes::note,
     read_source_files::{SourceItem, find, lookup},
+    refusal_lists::{ImportFinding, ImportFindings},
     source_index::{SourceIndex, registrars},
 };
 use crate::output::result::CliError;
@@ -46,11 +47,13 @@ pub fn dependencies(index: &SourceIndex, object: &ObjectRecord) -> Vec<ObjectKey
     all
 }
 
-/// Looks up the references that lead out of the files. Returns for each item why it is refused, if it is.
+/// Looks up the references that lead out of the files. Returns for each item why it is refused, if it is. A contact or
+/// a host that exists nowhere is added to `refused` itself.
 pub async fn check_external_references(
     client: &Client,
     index: &SourceIndex,
     items: &mut [SourceItem],
+    refused: &mut ImportFindings,
 ) -> Result<Vec<Option<String>>, CliError> {
     // (kind, the registrar that must sponsor it) → (name, item)
     let mut lookups = BTreeMap::<(RecordKind, Option<String>), BTreeSet<(String, usize)>>::new();
@@ -99,13 +102,18 @@ pub async fn check_external_references(
                 (true, false) => "is not in the files, and belongs to another registrar here",
                 (true, true) if is_uncertain => "may be among the rows that can't be read",
                 (true, true) => {
-                    if !items[n].notes.iter().any(|(_, what)| what == assumed) {
+                    if !items[n].notes.iter().any(|it| it.what == assumed) {
                         items[n].notes.push(note(Assumed, assumed));
                     }
                     continue;
                 }
             };
-            refusals[n].get_or_insert_with(|| format!("{subject} {name} {refusal}"));
+            if kind == RecordKind::Domain || here.contains(&name) {
+                refusals[n].get_or_insert_with(|| format!("{subject} {name} {refusal}"));
+            } else if !refused.has(kind, &name) {
+                let what = format!("is named by {}, but {refusal}", items[n].name);
+                refused.add(ImportFinding::new(&items[n].location, kind, &name, what))?;
+            }
         }
     }
 

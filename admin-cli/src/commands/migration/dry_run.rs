@@ -73,11 +73,11 @@ pub async fn run(
     let is_clean = plan.refused.count == 0 && plan.missing.is_empty() && index.reading.unread.is_empty();
     let conclusion = if !index.reading.unread.is_empty() {
         " Data that is not read stops `import run`: correct it, or name its column with --column ROLE=TITLE or --column ignore=TITLE."
-    } else if index.without_address > 0 {
+    } else if index.without_address > 0 || index.without_email > 0 {
         // The warning about them names the remedy.
         ""
     } else if !files.repair && plan.refused.first.iter().any(|line| line.kind == RecordKind::Contact) {
-        " With --repair, common errors in phone numbers, countries and addresses are repaired."
+        " With --repair, common errors in names, countries and addresses are repaired."
     } else if !is_clean {
         ""
     } else if plan.notes.has_at_least(ImportEffect::Deleted) {

@@ -7,7 +7,8 @@
 use super::{
     batches::{Batches, ImportPhase, stopped},
     change_notes::{Note, Notes, note},
-    check_references::{ObjectKey, check_external_references, dependencies, provenance_of},
+    check_references::{ObjectKey, check_external_references, dependencies},
+    invalid_values::unreachable_server,
     read_source_files::{ImportSource, SourceItem, find, lookup},
     refusal_lists::{ImportFinding, ImportFindings},
     rewrite::{LOSES_NAME_SERVER, PURGED_WITH_DOMAIN, Rewrite},
@@ -17,7 +18,7 @@ use admin::Client;
 use escrow::{FileLocation, ObjectRecord, RecordKind, ReservedRecord};
 use operations::{
     ImportDryRun,
-    ImportEffect::{Assumed, Changed, Ignored, Purged},
+    ImportEffect::{Assumed, Changed, Ignored, Kept, Purged},
 };
 use registry::host::SUBORDINATES_MAX;
 use std::{
@@ -32,6 +33,9 @@ const CHECKS_IN_FLIGHT: usize = 3;
 const LEAVES_ZONE: &str = "is delegated, but its status or its expiry would take it out of the zone: \
                            correct the files, or remove it from the zone file";
 
+const LOSES_CONTACT: &str = "loses a contact that is refused";
+const LOSES_HOST: &str = "loses a name server that is refused, and keeps the others";
+
 pub struct ImportPlan {
     pub input: Arc<ImportSource>,
     pub refused: ImportFindings,
@@ -43,8 +47,10 @@ pub struct ImportPlan {
     pub missing: BTreeMap<String, u64>,
     /// The open import that would continue.
     resumed: Option<u64>,
-    /// Subordinate hosts without an address. No domain can use them.
+    /// Subordinate hosts without an address, in TLDs where no domain can use them.
     without_glue: HashSet<String>,
+    /// Refused contacts whose handles belong to others here. Their domains wait for `--contact-prefix`.
+    taken: HashSet<String>,
     /// The registrar of each domain with subordinate hosts, and the number of those hosts.
     parents: HashMap<String, (String, u16)>,
     iana_ids: HashSet<u32>,
@@ -89,6 +95,7 @@ impl ImportPlan {
                 .collect(),
             resumed,
             without_glue: HashSet::new(),
+            taken: HashSet::new(),
             parents: HashMap::new(),
             iana_ids: HashSet::new(),
             input: input.clone(),
@@ -144,9 +151,17 @@ impl ImportPlan {
     }
 
     fn unmet_dependency(&self, needs: &[ObjectKey]) -> Option<String> {
+        let has_server =
+            needs.iter().any(|(kind, name)| *kind == RecordKind::Host && !self.refused.has(*kind, name));
         needs.iter().find_map(|(kind, name)| {
+            // A domain resolves without a contact, and with one of its name servers.
+            let is_essential = match kind {
+                RecordKind::Contact => self.taken.contains(name),
+                RecordKind::Host => !has_server,
+                _ => true,
+            };
             if self.refused.has(*kind, name) {
-                return Some(format!("needs the {kind} {name}, which is refused"));
+                return is_essential.then(|| format!("needs the {kind} {name}, which is refused"));
             }
             let lacks_glue = *kind == RecordKind::Host && self.without_glue.contains(name);
             lacks_glue
@@ -154,21 +169,40 @@ impl ImportPlan {
         })
     }
 
+    /// Gives an object the form in which it is sent: without references to refused objects, and with its [`Rewrite`].
+    pub fn prepare(&self, object: &mut ObjectRecord, notes: &mut Vec<Note>) {
+        if let ObjectRecord::Domain(domain) = object
+            && self.refused.count > 0
+        {
+            let mut is_lost = |kind: RecordKind, name: &str, what: &'static str| {
+                let is_refused = self.refused.has(kind, &name.to_ascii_lowercase());
+                if is_refused {
+                    note_loss(notes, what, name);
+                }
+                is_refused
+            };
+            domain.registrant.take_if(|handle| is_lost(RecordKind::Contact, handle, LOSES_CONTACT));
+            domain.contacts.retain(|(_, handle)| !is_lost(RecordKind::Contact, handle, LOSES_CONTACT));
+            domain.hosts.retain(|host| !is_lost(RecordKind::Host, host, LOSES_HOST));
+        }
+        self.rewrite.apply(&self.input.index, object, notes);
+    }
+
     /// Asks the node about a batch, without waiting for its answer.
     async fn request_check(
-        &self,
+        &mut self,
         client: &Client,
         mut items: Vec<SourceItem>,
     ) -> Result<PendingCheck, CliError> {
         let input = self.input.clone();
-        let outside = check_external_references(client, &input.index, &mut items).await?;
+        let outside = check_external_references(client, &input.index, &mut items, &mut self.refused).await?;
 
         let mut objects: Vec<ObjectRecord> =
             items.iter().filter_map(|item| self.premium_entry(item)).collect();
         let first = objects.len();
         for item in &mut items {
             let mut object = item.object.clone();
-            self.rewrite.apply(&input.index, &mut object, &mut item.notes);
+            self.prepare(&mut object, &mut item.notes);
             objects.push(object);
         }
 
@@ -184,7 +218,7 @@ impl ImportPlan {
         let dry_run = dry_run.await.map_err(|_| stopped())??;
         for found in dry_run.notes {
             if let Some(item) = found.object.checked_sub(first).and_then(|n| items.get_mut(n)) {
-                item.notes.push((found.effect, found.what.into()));
+                item.notes.push(note(found.effect, found.what));
             }
         }
 
@@ -198,6 +232,7 @@ impl ImportPlan {
                 refusal.as_mut().filter(|_| kind == RecordKind::Contact && dry_run.taken.contains(&n))
             {
                 *reason += " and is another contact: choose a --contact-prefix that gives it a free handle";
+                self.taken.insert(item.name.clone());
             }
 
             if dry_run.out_of_zone.contains(&n) && self.input.source.is_delegated(&item.name) {
@@ -244,13 +279,22 @@ impl ImportPlan {
                 let repeated = registrar.iana_id.filter(|id| !self.iana_ids.insert(*id));
                 return repeated.map(|id| format!("another registrar of the files has the IANA ID {id}"));
             }
-            ObjectRecord::Domain(_) if index.parents.contains(&item.name) => {
-                self.parents.insert(item.name.clone(), (provenance_of(&item.object)?.registrar.clone(), 0));
+            ObjectRecord::Domain(domain) if index.parents.contains(&item.name) => {
+                if let Some(host) = unreachable_server(index, domain).filter(|_| !exists) {
+                    return Some(format!(
+                        "has no name server that can be reached: {host} has no public address"
+                    ));
+                }
+                self.parents.insert(item.name.clone(), (domain.past.registrar.clone(), 0));
             }
             ObjectRecord::Host(host) => {
                 let domain = index.superordinate(&item.name)?;
                 if host.addresses.is_empty() && !exists {
-                    self.without_glue.insert(item.name.clone());
+                    if index.tld_policy(domain).is_some_and(|tld| tld.has_optional_glue) {
+                        item.notes.push(note(Kept, "has no address: resolvers must ask its own domain"));
+                    } else {
+                        self.without_glue.insert(item.name.clone());
+                    }
                 }
 
                 let (registrar, hosts) = self.parents.get_mut(domain)?;
@@ -287,7 +331,7 @@ impl ImportPlan {
         }
 
         let accepted: Vec<_> = all.into_iter().filter(|it| !self.refused.has(it.key.0, &it.key.1)).collect();
-        let purged = accepted.iter().filter(|it| it.notes.iter().any(|(effect, _)| *effect == Purged));
+        let purged = accepted.iter().filter(|it| it.notes.iter().any(|it| it.effect == Purged));
         self.rewrite.purged = purged.map(|it| it.key.1.clone()).collect();
 
         for Undecided { location, key: (kind, name), needs, mut notes } in accepted {
@@ -299,6 +343,11 @@ impl ImportPlan {
                 && needs.iter().any(|(_, host)| is_purged(host))
             {
                 notes.push(note(Changed, LOSES_NAME_SERVER));
+            }
+
+            // A subordinate host is decided after the domains of this list.
+            for (_, host) in needs.iter().filter(|(kind, host)| self.refused.has(*kind, host)) {
+                note_loss(&mut notes, LOSES_HOST, host);
             }
             self.notes.add(&location, kind, &name, notes)?;
         }
@@ -336,5 +385,13 @@ impl ImportPlan {
         }
 
         Ok(())
+    }
+}
+
+/// A contact can have several roles in a domain, and a host's refusal is looked for twice.
+fn note_loss(notes: &mut Vec<Note>, what: &'static str, name: &str) {
+    let loss = note(Changed, what).about(name);
+    if !notes.contains(&loss) {
+        notes.push(loss);
     }
 }

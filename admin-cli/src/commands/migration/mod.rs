@@ -12,6 +12,7 @@ mod dry_run;
 mod expected_after_import;
 mod export;
 mod import_plan;
+mod invalid_values;
 mod move_command;
 mod normalize_records;
 mod omissions;
@@ -106,7 +107,7 @@ pub struct SourceArgs {
     /// Leave out contacts, for TLDs that keep none
     #[arg(long)]
     without_contacts: bool,
-    /// Repair obvious errors in contacts: misplaced addresses and badly formatted telephone numbers
+    /// Repair obvious errors in contacts: misplaced addresses, missing names and the country UK
     #[arg(long)]
     repair: bool,
     /// Write every refused object, or every mismatch of a comparison, to this file

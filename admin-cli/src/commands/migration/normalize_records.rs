@@ -3,10 +3,18 @@
 use super::{
     SourceArgs,
     change_notes::{Note, note},
-    repair_contacts::repair,
+    invalid_values::{drop_addresses, drop_from_contact, drop_from_domain, is_host_name},
+    repair_contacts::{repair, repair_phones},
 };
-use escrow::{DomainRecord, ObjectRecord, RecordMeta, RegistrarRecord, canonical_name};
-use operations::ImportEffect::{Changed, Ignored};
+use escrow::{
+    AddressRecord, ContactRecord, DomainRecord, ObjectRecord, RecordMeta, RecordTime, RegistrarRecord,
+    canonical_name, country_code,
+};
+use operations::ImportEffect::{Assumed, Changed, Ignored};
+use registry::EmailAddress;
+
+/// 1985-01-01, before the first domain. Databases and spreadsheets write 1970 or 1900 for an empty date.
+const FIRST_EXPIRY: RecordTime = RecordTime(473_385_600_000);
 
 impl SourceArgs {
     /// Returns false if the object is left out.
@@ -22,17 +30,14 @@ impl SourceArgs {
             }
             ObjectRecord::Registrar(registrar) => normalize_registrar(registrar, notes),
             ObjectRecord::Reserved(reserved) => normalize_name(&mut reserved.name, notes),
-            ObjectRecord::Contact(contact) => {
-                self.normalize_provenance(&mut contact.past, false, notes);
-                if contact.past.transfer.as_mut().and_then(|transfer| transfer.expiry.take()).is_some() {
-                    notes.push(note(Ignored, "has an expiry date in its transfer, which only domains have"));
-                }
-                if self.repair {
-                    notes.extend(repair(contact));
-                }
-            }
+            ObjectRecord::Contact(contact) => self.normalize_contact(contact, notes),
             ObjectRecord::Host(host) => {
                 normalize_name(&mut host.name, notes);
+                if !is_host_name(&host.name) {
+                    notes.push(note(Changed, "has an invalid name: it is left out"));
+                    return false;
+                }
+                drop_addresses(&mut host.addresses, notes);
                 if host.past.transferred.take().is_some() | host.past.transfer.take().is_some() {
                     notes.push(note(Ignored, "has data of a transfer, which only its domain keeps here"));
                 }
@@ -44,6 +49,28 @@ impl SourceArgs {
             ObjectRecord::Domain(domain) => self.normalize_domain(domain, notes),
         }
         true
+    }
+
+    fn normalize_contact(&self, contact: &mut ContactRecord, notes: &mut Vec<Note>) {
+        self.normalize_provenance(&mut contact.past, false, notes);
+        if contact.past.transfer.as_mut().and_then(|transfer| transfer.expiry.take()).is_some() {
+            notes.push(note(Ignored, "has an expiry date in its transfer, which only domains have"));
+        }
+        contact.postal.iter_mut().for_each(|postal| normalize_country(&mut postal.address, notes));
+
+        if let Some(email) = &self.supplements.default_email
+            && EmailAddress::parse(&contact.email).is_none()
+        {
+            contact.email.clone_from(email);
+            let what = "has no valid email address: it gets that of --default-email, by which `contact search` finds it";
+            notes.push(note(Assumed, what));
+        }
+
+        if self.repair {
+            notes.extend(repair(contact));
+        }
+        notes.extend(repair_phones(contact));
+        drop_from_contact(contact, notes);
     }
 
     fn normalize_domain(&self, domain: &mut DomainRecord, notes: &mut Vec<Note>) {
@@ -62,6 +89,13 @@ impl SourceArgs {
             | remove_duplicates(&mut domain.keys, Clone::clone);
         if has_duplicates {
             notes.push(note(Ignored, "has a name server, a contact or a DNSSEC record twice"));
+        }
+        drop_from_domain(domain, notes);
+
+        // It would be renewed, and charged, for each year since. Without a default, the domain is refused.
+        if domain.expiry.is_some_and(|expiry| expiry < FIRST_EXPIRY) {
+            domain.expiry = self.supplements.default_expiry;
+            notes.push(note(Assumed, "has a placeholder as its expiry: it gets that of --default-expiry"));
         }
         if loses_hold(&domain.past) {
             notes.push(note(Changed, "has serverHold only as a computed status, which is not imported"));
@@ -107,6 +141,7 @@ fn normalize_registrar(registrar: &mut RegistrarRecord, notes: &mut Vec<Note>) {
     if registrar.address.take_if(|address| address.street.is_empty()).is_some() {
         notes.push(note(Ignored, "has an address without a street: the address is left out"));
     }
+    registrar.address.iter_mut().for_each(|address| normalize_country(address, notes));
     if registrar.whois_server.take_if(|server| server.contains("://")).is_some() {
         notes.push(note(Ignored, "has a URL as its WHOIS server: it is left out"));
     }
@@ -115,6 +150,13 @@ fn normalize_registrar(registrar: &mut RegistrarRecord, notes: &mut Vec<Note>) {
     }
     if registrar.iana_id.take_if(|id| *id == 0).is_some() {
         notes.push(note(Ignored, "has the IANA ID 0: it is left out"));
+    }
+}
+
+fn normalize_country(address: &mut AddressRecord, notes: &mut Vec<Note>) {
+    if let Some(code) = country_code(&address.country) {
+        code.clone_into(&mut address.country);
+        notes.push(note(Changed, "has the name of its country: it becomes the code"));
     }
 }
 

@@ -3,6 +3,7 @@
 use super::{
     SourceArgs,
     change_notes::{Note, Notes, note},
+    invalid_values::drop_unreachable_servers,
     refusal_lists::ImportFindings,
     source_index::SourceIndex,
     supplements::read_zone,
@@ -88,6 +89,7 @@ impl ImportSource {
             }
             if let ObjectRecord::Domain(domain) = &mut object {
                 self.use_attributes(domain, &mut notes);
+                drop_unreachable_servers(index, domain, &mut notes);
             }
             each(SourceItem { location, name: key.1, object, notes })
         })?;

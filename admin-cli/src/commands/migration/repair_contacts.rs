@@ -54,6 +54,12 @@ pub fn repair(contact: &mut ContactRecord) -> Vec<Note> {
             .for_each(|postal| postal.is_local = true);
     }
 
+    changed
+}
+
+/// Converts telephone numbers as people write them. This needs no option, since they would be left out otherwise.
+pub fn repair_phones(contact: &mut ContactRecord) -> Vec<Note> {
+    let mut changed = Vec::new();
     for phone in [&mut contact.voice, &mut contact.fax] {
         let Some(old) = phone.as_ref().filter(|phone| PhoneNumber::parse(&phone.number).is_err()) else {
             continue;
@@ -119,14 +125,14 @@ mod tests {
         let repaired = |number: &str, extension: Option<&str>| {
             let voice = Some(PhoneRecord { number: number.into(), extension: extension.map(Into::into) });
             let mut contact = ContactRecord { voice, ..ContactRecord::default() };
-            repair(&mut contact);
+            repair_phones(&mut contact);
             contact.voice.map(|phone| (phone.number, phone.extension)).unwrap()
         };
         for suffix in ["x123", " x 123", ", Ext. 123", ";ext=123", " #123", " extension 123"] {
             let expected = ("+1.2025550100".into(), Some("123".into()));
             assert_eq!(repaired(&format!("+1 202 555 0100{suffix}"), None), expected, "{suffix}");
         }
-        // these stay, and are refused
+        // these stay, and are left out later
         for text in
             ["+1 202 555 0100 123", "+49 30 1234 or 5678", "+49 30 1234, +49 30 5678", "+1 800 FLOWERS"]
         {

@@ -83,10 +83,8 @@ impl Rewrite {
             ObjectRecord::Contact(contact) => {
                 let is_renamed = rename(&mut contact.id);
                 if is_renamed {
-                    notes.push((
-                        Changed,
-                        format!("has a handle that is taken: it gets the prefix {}", self.prefix).into(),
-                    ));
+                    let what = format!("has a handle that is taken: it gets the prefix {}", self.prefix);
+                    notes.push(note(Changed, what));
                 }
             }
             ObjectRecord::Domain(domain) => {

@@ -275,7 +275,7 @@ impl ImportArgs {
                 continue;
             }
 
-            plan.rewrite.apply(&input.index, &mut item.object, &mut item.notes);
+            plan.prepare(&mut item.object, &mut item.notes);
             accepted.push(item);
         }
 

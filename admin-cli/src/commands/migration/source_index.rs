@@ -15,7 +15,7 @@ use escrow::{
     SourceReport, suffixes,
 };
 use operations::{ImportEffect::Ignored, ImportTld};
-use registry::DAY_MS;
+use registry::{DAY_MS, EmailAddress};
 use std::{
     collections::{BTreeMap, BTreeSet, HashMap, HashSet},
     hash::{DefaultHasher, Hash, Hasher},
@@ -47,6 +47,8 @@ pub struct SourceIndex {
     pub domains_by_tld: BTreeMap<String, u64>,
     /// Domains with subordinate hosts.
     pub parents: HashSet<String>,
+    /// The subordinate hosts that have no address.
+    pub without_glue: HashSet<String>,
     /// The addresses of hosts in TLDs with host attributes.
     pub glue: HashMap<String, Vec<String>>,
     /// The price classes of reserved names.
@@ -62,6 +64,8 @@ pub struct SourceIndex {
     expiry_days: Option<(i64, i64)>,
     /// Contacts that lack a city or a country.
     pub without_address: u64,
+    /// Contacts that lack a valid email address.
+    pub without_email: u64,
     /// The TLDs of the registry.
     pub served_tlds: BTreeMap<String, ImportTld>,
     /// The TLDs of the reserved names, including those that the import has to leave out.
@@ -160,6 +164,13 @@ impl SourceIndex {
                 self.without_address
             ));
         }
+        if self.without_email > 0 {
+            warnings.push(format!(
+                "contacts without a valid email address: {}. They are refused, and their domains come without them. \
+                 To keep them, add their addresses to the files, or give --default-email.",
+                self.without_email
+            ));
+        }
         warnings
     }
 
@@ -227,6 +238,7 @@ impl SourceIndex {
             }
             ObjectRecord::Contact(contact) => {
                 self.count_registrars(&contact.past);
+                self.without_email += u64::from(EmailAddress::parse(&contact.email).is_none());
                 let mut addresses = contact.postal.iter().map(|postal| &postal.address);
                 self.without_address +=
                     u64::from(addresses.any(|it| it.city.is_empty() || it.country.is_empty()));
@@ -234,6 +246,9 @@ impl SourceIndex {
             ObjectRecord::Host(host) => {
                 self.count_registrars(&host.past);
                 self.parents.extend(self.superordinate(name).map(str::to_owned));
+                if host.addresses.is_empty() && self.superordinate(name).is_some() {
+                    self.without_glue.insert(name.to_owned());
+                }
                 if self.tld_policy(name).is_some_and(|zone| zone.has_host_attributes) {
                     self.glue.insert(name.to_owned(), host.addresses.clone());
                 }

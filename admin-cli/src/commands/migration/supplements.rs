@@ -24,12 +24,15 @@ pub struct Supplements {
     /// The registrar of each object that has none in the files
     #[arg(long, value_name = "CLID")]
     default_registrar: Option<String>,
-    /// The expiry of each domain that has none in the files
+    /// The expiry of each domain that has none in the files, or a placeholder such as 1970-01-01
     #[arg(long, value_name = "DATE", value_parser = argument_parsers::record_time)]
     pub default_expiry: Option<RecordTime>,
     /// The creation date of each domain that has none in the files [default: the time of the import]
     #[arg(long, value_name = "DATE", value_parser = argument_parsers::record_time)]
     default_created: Option<RecordTime>,
+    /// The email address of each contact that has no valid one in the files. `contact search` lists them later
+    #[arg(long, value_name = "ADDRESS", value_parser = argument_parsers::email)]
+    pub default_email: Option<String>,
     /// The city of each contact that has none in the files
     #[arg(long, value_name = "CITY")]
     default_city: Option<String>,
@@ -94,6 +97,7 @@ impl Supplements {
             ("--default-registrar", self.default_registrar.clone()),
             ("--default-expiry", self.default_expiry.map(|time| time.to_string())),
             ("--default-created", self.default_created.map(|time| time.to_string())),
+            ("--default-email", self.default_email.clone()),
             ("--default-city", self.default_city.clone()),
             ("--default-country", self.default_country.clone()),
         ];

@@ -132,7 +132,8 @@ pub(super) fn domain(
     for record in
         row.value("ds").unwrap_or_default().split(['|', ';']).filter(|record| !record.trim().is_empty())
     {
-        domain.ds.push(DsDataRecord::parse(record, &domain.name).map_err(|error| error.context("ds"))?);
+        let ds = DsDataRecord::parse(record, &domain.name, log.at(location));
+        domain.ds.extend(ds.map_err(|error| error.context("ds"))?);
     }
 
     domain.past.statuses = lock_statuses(row.value("locks").unwrap_or("lock_none"))?;

@@ -50,7 +50,8 @@ pub(super) fn open(
     choices: &[ColumnChoice],
     has_nulls: bool,
 ) -> Result<TableReader<'static>, SourceError> {
-    let mut layout = TableLayout::new(columns).choose(choices).ignore_unknown_columns().encoding(table.encoding);
+    let mut layout =
+        TableLayout::new(columns).choose(choices).ignore_unknown_columns().encoding(table.encoding);
     if has_nulls {
         layout = layout.nulls();
     }

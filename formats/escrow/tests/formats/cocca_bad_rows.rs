@@ -66,7 +66,7 @@ fn refuses_ambiguous_row_and_reads_the_rest() {
         b.test,alpha,2028-01-01,,lock_other,,,\n\
         c.test,alpha,01/02/2028,,,,,\n\
         d.test,,2028-01-01,,,,,\n\
-        e.test,alpha,2028-01-01,,,4711 13,,\n\
+        e.test,alpha,2028-01-01,,,other.test. DS 1 13 2 ab,,\n\
         f.test,alpha,2028-01-01,,,,,Ada\n\
         g.test,alpha,2028-01-01,,,,c-1,Probe, Ada\n\
         good.test,alpha,2028-01-01,DOMAIN_STATUS_ACTIVE,lock_none,1 13 2 ab | 2 13 2 cd,NULL,\n";

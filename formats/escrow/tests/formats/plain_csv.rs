@@ -152,6 +152,13 @@ fn bare_name_beside_host_attribute_becomes_attribute() {
 }
 
 #[test]
+fn an_unreadable_ds_record_is_a_loss_and_its_domain_is_read() {
+    let read = read(domain_with("ds", "4711 13 | 1 13 2 AB"));
+    assert_eq!(read.domain("a.test").ds.iter().map(|ds| ds.key_tag).collect::<Vec<_>>(), [1]);
+    read.assert_notices(&["!ignored: a DS record that is not of the form"]);
+}
+
+#[test]
 fn a_reserved_name_needs_no_state() {
     let state = |read: &ReadResult, name| match read.find(RecordKind::Reserved, name) {
         ObjectRecord::Reserved(reserved) => reserved.state.clone(),

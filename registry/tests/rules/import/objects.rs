@@ -495,6 +495,32 @@ fn a_deleted_name_without_a_stage_or_an_end_gets_a_whole_redemption_period_after
 }
 
 #[test]
+fn only_a_name_server_in_its_own_domain_needs_glue_after_the_upgrade() {
+    let refused = |fixture: Fixture| {
+        fixture.operate(begin(&["example"]));
+        let host = "ns.a.example";
+        let items = vec![
+            domain_of(imported_domain("a.example")),
+            imported_host(host, &[]),
+            ImportItem::NameServers {
+                domain: "a.example".into(),
+                origin: origin("D900-OLD"),
+                hosts: vec![host.into()],
+            },
+            domain_of(ImportedDomain {
+                provenance: provenance("D901-OLD"),
+                name_servers: name_servers(&[host]),
+                ..imported_domain("b.example")
+            }),
+        ];
+        import_batch(&fixture, 0, items)
+    };
+    let missing = || Refusal::GlueMissing { about: CommandField::NameServer, host: "ns.a.example".into() };
+    assert_eq!(refused(Fixture::at_level(9)), [(2, missing()), (3, missing())]);
+    assert_eq!(refused(Fixture::new()), [(2, missing())]);
+}
+
+#[test]
 fn new_tld_adopts_its_subordinate_hosts() {
     let fixture = Fixture::new();
     let names = ["ns1.a.shop", "ns2.a.shop", "ns1.nobody.shop"];
