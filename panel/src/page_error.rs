@@ -154,7 +154,7 @@ impl PageError {
 
         let text = match self {
             PageError::Invalid(message) => message.clone(),
-            PageError::Refused(refusal) => refusal_messages::refusal_message(ctx.texts, refusal),
+            PageError::Refused(refusal) => refusal_messages::message_with_advice(ctx, refusal),
             PageError::Unavailable(error) => refusal_messages::unavailable_message(ctx.texts, error),
             PageError::FormTooLarge(bytes) => {
                 let size = if *bytes < (1 << 20) {

@@ -2,10 +2,11 @@
 
 use crate::{
     i18n::{Arg, Texts, group_digits},
+    request_context::RequestContext,
     stored_texts,
 };
 use registry::{
-    Refusal, Unavailable,
+    CommandField, Refusal, Unavailable,
     billing::Money,
     idn::TableError,
     launch::NoticeError,
@@ -172,9 +173,26 @@ fn formatted_fields(texts: Texts, refusal: &Refusal) -> Vec<(&'static str, Strin
     }
 }
 
-/// Says what to do about a refusal with this reason. `None`: the sentence is enough.
-pub fn advice(texts: Texts, reason: &str) -> Option<String> {
-    texts.find(&format!("advice-{}", reason.replace('_', "-")), &[])
+/// Says what was wrong with the user's own request, and what they can do about it.
+pub fn message_with_advice(ctx: &RequestContext, refusal: &Refusal) -> String {
+    let advice = match refusal {
+        // The advice is for an object that a domain refers to. That of a transfer, say, can't be created.
+        Refusal::NotFound { about: CommandField::Object, .. } => None,
+        Refusal::NotSponsor { about: CommandField::Registrant | CommandField::Contact, .. } => {
+            Some(ctx.t("advice-foreign-contact"))
+        }
+        _ => advice(ctx, refusal.reason()),
+    };
+    Vec::from_iter([refusal_message(ctx.texts, refusal)].into_iter().chain(advice)).join(" ")
+}
+
+/// Says what to do about a refusal with this reason. Staff and registrars have their own texts where their remedies
+/// differ. `None`: the sentence is enough.
+pub fn advice(ctx: &RequestContext, reason: &str) -> Option<String> {
+    let word = reason.replace('_', "-");
+    let own =
+        if ctx.is_staff() { format!("advice-staff-{word}") } else { format!("advice-registrar-{word}") };
+    ctx.texts.find(&own, &[]).or_else(|| ctx.texts.find(&format!("advice-{word}"), &[]))
 }
 
 pub fn unavailable_message(texts: Texts, error: &Unavailable) -> String {
@@ -234,6 +252,13 @@ mod tests {
             refusal_message(german, &refusal),
             "www.test hat den Status clientHold, der das verhindert."
         );
+    }
+
+    #[test]
+    fn only_registrars_are_sent_to_the_registry() {
+        for line in CATALOG.source("en").lines().filter(|line| line.starts_with("advice-")) {
+            assert!(line.starts_with("advice-registrar-") || !line.contains("the registry"), "{line}");
+        }
     }
 
     #[test]

@@ -46,5 +46,6 @@ advice-login-throttled = Stoppen Sie die Wiederholungen des Clients, beheben Sie
 advice-address-not-allowed = Fügen Sie die Adresse auf der Seite „EPP-Zugang“ zu den erlaubten Adressen hinzu.
 advice-access-not-set-up = Fügen Sie die Adresse oder ein Client-Zertifikat auf der Seite „EPP-Zugang“ hinzu.
 advice-certificate-not-accepted = Hinterlegen Sie auf der Seite „EPP-Zugang“ ein gültiges Client-Zertifikat.
-advice-too-many-sessions = Schließen Sie nicht benötigte Sitzungen oder bitten Sie die Registry um ein höheres Limit.
+advice-registrar-too-many-sessions = Schließen Sie nicht benötigte Sitzungen oder bitten Sie die Registry um ein höheres Limit.
+advice-staff-too-many-sessions = Der Registrar muss Sitzungen schließen, sofern Sie sein Limit nicht auf seiner Seite erhöhen.
 search-people-indexing = Die Kontakte werden gerade indexiert. Treffer nach Name oder E-Mail fehlen deshalb vorübergehend.

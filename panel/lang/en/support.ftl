@@ -46,5 +46,6 @@ advice-login-throttled = Stop the client from retrying, fix the cause of the ear
 advice-address-not-allowed = Add the address to the allowed addresses on the EPP access page.
 advice-access-not-set-up = Add the address or a client certificate on the EPP access page.
 advice-certificate-not-accepted = Add a current client certificate on the EPP access page.
-advice-too-many-sessions = Close sessions that you don’t need, or ask the registry for a higher limit.
+advice-registrar-too-many-sessions = Close sessions that you don’t need, or ask the registry for a higher limit.
+advice-staff-too-many-sessions = The registrar must close sessions, unless you raise its limit on its page.
 search-people-indexing = Contacts are still being indexed, so matches by name or email are missing for a moment.

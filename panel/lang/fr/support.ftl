@@ -46,5 +46,6 @@ advice-login-throttled = Arrêtez les tentatives du client, corrigez la cause de
 advice-address-not-allowed = Ajoutez l’adresse aux adresses autorisées sur la page Accès EPP.
 advice-access-not-set-up = Ajoutez l’adresse ou un certificat client sur la page Accès EPP.
 advice-certificate-not-accepted = Ajoutez un certificat client valide sur la page Accès EPP.
-advice-too-many-sessions = Fermez les sessions inutiles ou demandez au registre une limite plus élevée.
+advice-registrar-too-many-sessions = Fermez les sessions inutiles ou demandez au registre une limite plus élevée.
+advice-staff-too-many-sessions = Le bureau doit fermer des sessions, sauf si vous relevez sa limite sur sa page.
 search-people-indexing = L’indexation des contacts est en cours. Les résultats par nom ou par e-mail manquent pour l’instant.

@@ -46,5 +46,6 @@ advice-login-throttled = Stop de herhaalde pogingen van de client, verhelp de oo
 advice-address-not-allowed = Voeg het adres op de pagina EPP-toegang toe aan de toegestane adressen.
 advice-access-not-set-up = Voeg het adres of een clientcertificaat toe op de pagina EPP-toegang.
 advice-certificate-not-accepted = Voeg op de pagina EPP-toegang een geldig clientcertificaat toe.
-advice-too-many-sessions = Sluit sessies die u niet nodig hebt of vraag de registry om een hogere limiet.
+advice-registrar-too-many-sessions = Sluit sessies die u niet nodig hebt of vraag de registry om een hogere limiet.
+advice-staff-too-many-sessions = De registrar moet sessies sluiten, tenzij u de limiet op zijn pagina verhoogt.
 search-people-indexing = De contacten worden nog geïndexeerd. Resultaten op naam of e-mail ontbreken daarom even.

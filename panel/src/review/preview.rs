@@ -389,7 +389,7 @@ pub fn steps_block(ctx: &RequestContext, needs_approval: bool) -> Block {
 /// Why a command was not executed.
 pub fn failure_message(ctx: &RequestContext, outcome: &Outcome) -> String {
     match outcome {
-        Outcome::Refused(refusal) => refusal_messages::refusal_message(ctx.texts, refusal),
+        Outcome::Refused(refusal) => refusal_messages::message_with_advice(ctx, refusal),
         Outcome::Expired | Outcome::Superseded => ctx.t("outcome-late"),
         Outcome::Internal | Outcome::Done(_) => ctx.t("outcome-internal"),
     }
@@ -434,10 +434,8 @@ pub fn refusal_alert(ctx: &RequestContext, refusal: &Refusal) -> Alert {
     // A review refuses without a command, so the security log learns of it only here.
     ctx.log.note_refusal(refusal);
 
-    let advice = refusal_messages::advice(ctx.texts, refusal.reason());
-    let sentences: Vec<String> =
-        [refusal_messages::refusal_message(ctx.texts, refusal)].into_iter().chain(advice).collect();
-    Alert::new(Severity::Error, field_errors::of_refusal(refusal, sentences.join(" ")))
+    let text = refusal_messages::message_with_advice(ctx, refusal);
+    Alert::new(Severity::Error, field_errors::of_refusal(refusal, text))
 }
 
 /// Shows a form again, with the reason why it was refused.

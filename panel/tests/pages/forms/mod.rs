@@ -1,5 +1,6 @@
 //! Forms keep what was typed, and what was stored.
 
+mod advice;
 mod limits;
 mod reasons;
 mod repeats;

@@ -33,7 +33,7 @@ pub fn card(ctx: &RequestContext, record: &CommandRecord) -> Card {
     let mut card =
         Card::new("why", ctx.t_args(title, &args)).section(Section::Lead(reason(ctx, record).into()));
     let id = if record.refusal.is_empty() { "syntax" } else { record.refusal.as_str() };
-    let advice = refusal_messages::advice(ctx.texts, id).unwrap_or_else(|| ctx.t("advice-usual"));
+    let advice = refusal_messages::advice(ctx, id).unwrap_or_else(|| ctx.t("advice-usual"));
     card = card
         .section(Section::Instructions { title: ctx.t("what-to-do"), steps: vec![advice.into()] })
         .section(record_properties(ctx, record));
