@@ -15,6 +15,7 @@ use crate::{
     },
     refusal_messages,
     request_context::RequestContext,
+    routes::can_open,
     server::percent_encode,
 };
 use operations::{CloseMonth, Conversion, InvoiceView, MonthClosed, Workflow};
@@ -164,7 +165,7 @@ fn table(ctx: &RequestContext, caption: String, all: &[InvoiceView], is_issued: 
     Table::new(caption, columns).with_rows(all.iter().map(row))
 }
 
-/// The accounts that wait, each with a link to where its data is entered, and the currencies that need a rate.
+/// The accounts that wait, each with a link to its form if the user may open that, and the currencies that need a rate.
 fn waiting(
     ctx: &RequestContext,
     month: Month,
@@ -180,21 +181,31 @@ fn waiting(
         billing::blocked_invoices(&ctx.view, month, &request.rates.iter().filter_map(rate).collect())?
     {
         let handle = registrar::handle_of(&ctx.view, blocked.registrar)?;
-        let profile = format!("{}/billing", pages::registrar::path(&handle));
+        let path = pages::registrar::path(&handle);
         let (id, to) = match blocked.missing {
-            MissingInvoiceData::Address => ("address", pages::registrar::path(&handle)),
-            MissingInvoiceData::VatId | MissingInvoiceData::WellFormedVatId => ("vat-id", profile),
-            MissingInvoiceData::SellerVatId => ("seller-vat-id", "/seller".into()),
-            MissingInvoiceData::TaxRate(_) => ("tax-rate", "/seller".into()),
-            MissingInvoiceData::Defect => ("defect", "/readiness".into()),
+            MissingInvoiceData::Address if can_open(ctx, "/registrars/{handle}/update") => {
+                ("address", Some(format!("{path}/update")))
+            }
+            MissingInvoiceData::Address => ("address-ask", None),
+            MissingInvoiceData::VatId | MissingInvoiceData::WellFormedVatId => {
+                ("vat-id", Some(format!("{path}/billing")))
+            }
+            MissingInvoiceData::SellerVatId => ("seller-vat-id", Some("/seller".into())),
+            MissingInvoiceData::TaxRate(_) => ("tax-rate", Some("/seller".into())),
+            MissingInvoiceData::Defect => {
+                ("defect", can_open(ctx, "/readiness").then(|| "/readiness".into()))
+            }
             MissingInvoiceData::ExchangeRate(currency) => {
                 currencies.extend((!currencies.contains(&currency)).then_some(currency));
-                ("exchange-rate", "#rates".into())
+                ("exchange-rate", Some("#rates".into()))
             }
         };
-        lines.push(
-            Line::from(Inline::Strong(handle)).and(Inline::link(to, ctx.t(&format!("billing-missing-{id}")))),
-        );
+        let text = ctx.t(&format!("billing-missing-{id}"));
+        let remedy = match to {
+            Some(to) => Inline::link(to, text),
+            None => Inline::Text(text),
+        };
+        lines.push(Line::from(Inline::Strong(handle)).and(remedy));
     }
 
     let card = Card::new("waiting", ctx.t("billing-waiting")).hint(ctx.t("billing-waiting-hint"));

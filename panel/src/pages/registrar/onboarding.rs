@@ -2,14 +2,14 @@
 
 use crate::{
     components::{Form, Page},
-    forms::{Email, Number, Optional, OrShow, Reason, Text, Words, form},
+    forms::{Email, Lines, Number, Optional, OrShow, Reason, Text, Words, form},
     page_error::PageError,
     page_response::PageResult,
-    pages::{auth::users, registrar},
+    pages::{auth::users, contact::form::countries, registrar},
     request_context::RequestContext,
     review::preview::{self, Dialog, with_reason},
 };
-use operations::{AccreditRegistrar, CreateRegistrar, InviteUser, Secret};
+use operations::{AccreditRegistrar, CreateRegistrar, InviteUser, RegistrarAddress, Secret};
 use registry::{
     auth::{Permission, Role},
     types::dnssec::hex,
@@ -24,6 +24,11 @@ form! {
         email: Optional<Email>,
         abuse_email: Optional<Email> = "abuse-email",
         abuse_phone: Optional = "abuse-phone" => hint("accounts-phone-hint"),
+        street: Lines => hint("billing-address-hint"),
+        city: Text,
+        postal_code: Optional = "postal-code",
+        state: Optional = "state-or-province",
+        country: Text => kind(countries()),
         password: Optional = "epp-password" => value("").hint("accounts-epp-password-hint"),
         networks: Words = "allowed-from" => rows(2).hint("accounts-networks-hint"),
         reason: Reason => hint("reason-hint"),
@@ -42,9 +47,32 @@ pub fn page(ctx: &RequestContext) -> Result<Page, PageError> {
         .form(Form::review(ctx, "/registrars/new", fields).back(ctx, "/registrars")))
 }
 
+/// `None`: all its fields are empty. A part of an address shows `page` again.
+fn address(
+    ctx: &RequestContext,
+    page: &Page,
+    input: &AccreditationForm,
+) -> Result<Option<RegistrarAddress>, PageError> {
+    let address = RegistrarAddress {
+        street: input.street.clone(),
+        city: input.city.clone(),
+        state: input.state.clone(),
+        postal_code: input.postal_code.clone(),
+        country: input.country.clone(),
+    };
+    if address == RegistrarAddress::default() {
+        return Ok(None);
+    }
+    match ["street", "city", "country"].into_iter().find(|name| ctx.form.get(name).is_empty()) {
+        Some(name) => Err(page.error_at(name, ctx.t("input-required"))),
+        None => Ok(Some(address)),
+    }
+}
+
 pub async fn create(ctx: RequestContext) -> PageResult {
     let page = page(&ctx)?;
     let input = AccreditationForm::parse(&ctx).or_show(&page)?;
+    let address = address(&ctx, &page, &input)?;
 
     // nobody learns this password; the registrar sets its own on the page Access
     let unknown = || hex(&ctx.panel.random_bytes::<32>());
@@ -57,7 +85,7 @@ pub async fn create(ctx: RequestContext) -> PageResult {
         rdap_url: None,
         abuse_email: input.abuse_email,
         abuse_phone: input.abuse_phone,
-        address: None,
+        address,
         phone: None,
         fax: None,
         email: input.email,

@@ -1,5 +1,6 @@
 //! A registrar's access, limits and EPP log.
 
+mod address;
 mod certificate_upload;
 mod epp_log;
 mod fair_share;
