@@ -10,7 +10,7 @@ use crate::{
         Alert, Block, Button, Card, Cell, Column, Form, Inline, Line, Page, Row, Severity, Stat, Tab, Table,
     },
     csv_export::{self, CsvRow},
-    forms::{Amount, CurrencyCode, Date, Edited, Optional, OrShow, Reason, Text, form},
+    forms::{Amount, Checkbox, CurrencyCode, Date, Edited, Optional, OrShow, Reason, Text, form},
     i18n::{format_count, group_digits},
     layout::object_page::ObjectPage,
     page_error::PageError,
@@ -50,10 +50,11 @@ form! {
 }
 
 form! {
-    struct LimitForm(ctx, code: &str) {
+    struct LimitForm(ctx, code: &str, has_alert: bool) {
         currency: CurrencyCode => initial(code).hint("currency-hint").required(),
         limit: Optional<Amount> = "credit-limit" => hint("amount-hint"),
         warn: Optional<Amount> = "warn-at" => hint("warned-at-hint"),
+        warn_off: Checkbox = "warn-off" => only_if(has_alert),
         reason: Reason => hint("reason-audit-hint"),
     }
 }
@@ -550,7 +551,8 @@ fn with_billing_forms(
     let form = |fields| Form::review(ctx, &owner.path, fields);
     let mut object = ObjectPage::new(ctx, page, format!("{}?in={code}", owner.path));
 
-    let allow = LimitForm::fields(ctx, &code);
+    let has_alert = chosen.is_some_and(|(_, account)| account.warn.is_some());
+    let allow = LimitForm::fields(ctx, &code, has_alert);
     if currency.is_none() {
         object.primary_form("limit", ctx.t("account-change"), ctx.t("account-change-hint"), form(allow));
         return object.finish();
@@ -585,8 +587,13 @@ pub async fn change(ctx: RequestContext) -> PageResult {
             .await;
     }
 
-    let LimitForm { currency, limit, warn, .. } = LimitForm::parse(&ctx).or_show(&page)?;
+    let LimitForm { currency, limit, warn, warn_off, .. } = LimitForm::parse(&ctx).or_show(&page)?;
+    if warn_off && warn.is_some() {
+        return Err(page.error_at("warn", ctx.t("warn-off-conflict")));
+    }
     let [limit, warn] = [limit, warn].map(|money| Some(currency.format_amount(money?.units)));
+    // An empty amount removes the alert.
+    let warn = if warn_off { Some(String::new()) } else { warn };
     let limits = SetAccount { registrar, currency: currency.to_string(), limit, warn };
     preview::propose(&ctx, with_reason(&ctx, limits), dialog("account-title"), Some(*page)).await
 }

@@ -2,11 +2,12 @@
 
 use crate::{
     auth::two_users::price,
-    harness::{Harness, hidden_field},
+    harness::{Harness, confirm, hidden_field},
 };
 use registry::{
-    Command,
-    billing::{Currency, DropFee, Money, PriceScope, RecordPayment, Seller, SellerSet, VatAt},
+    Actor, Command,
+    auth::approval::{self, ApprovalGrant},
+    billing::{AccountSet, Currency, DropFee, Money, PriceScope, RecordPayment, Seller, SellerSet, VatAt},
     engine::tables::SELLER,
     tld::{DataModel, Policy},
 };
@@ -120,7 +121,7 @@ async fn a_released_name_is_offered_with_its_drop_fee() {
     harness.create_tld("shop", policy);
     harness.operate(Harness::create_domain("salt.shop", "alpha"));
     let delete = registry::domain::DomainDelete { name: "salt.shop".into(), cltrid: None };
-    harness.run_ok(&registry::Actor::Registrar(harness.registrar("alpha").0), Command::DomainDelete(delete));
+    harness.run_ok(&Actor::Registrar(harness.registrar("alpha").0), Command::DomainDelete(delete));
 
     let offer = harness.get("alpha-owner", "/domains/new?names=salt.shop").await;
     assert!(offer.text.contains("40.50 EUR"), "{}", offer.text);
@@ -192,4 +193,25 @@ async fn only_a_sandbox_marks_its_invoices() {
             assert_eq!((page.status, page.text.contains(mark)), (200, is_sandbox), "{}", page.text);
         }
     }
+}
+
+#[tokio::test]
+async fn the_low_balance_alert_can_be_turned_off() {
+    let harness = Harness::new();
+    let currency = Currency::parse("EUR").unwrap();
+    let alert = AccountSet { registrar: "alpha".into(), currency, limit: None, warn: Some(Some(100)) };
+    harness.operate(Command::AccountSet(alert));
+    let path = "/registrars/alpha/account?form=limit";
+    assert!(harness.get("finance", path).await.text.contains("name=\"warn_off\""));
+
+    let off = [("currency", "EUR"), ("warn_off", "yes"), ("reason", "agreed")];
+    let both = [&off[..], &[("warn", "5.00")]].concat();
+    assert_eq!(harness.post("finance", path, &both).await.status, 422);
+    let review = harness.post("finance", path, &off).await;
+    assert_eq!(confirm(&harness, "finance", &review).await.status, 303);
+    for (number, _) in approval::pending(&harness.view(), harness.now()).unwrap() {
+        harness.run_ok(&Actor::System, Command::ApprovalGrant(ApprovalGrant::new(number)));
+    }
+    let account = registry::billing::account(&harness.view(), harness.registrar("alpha").0, currency);
+    assert_eq!(account.unwrap().unwrap().warn, None);
 }
