@@ -4,6 +4,7 @@ use super::{
     actions::ROLES,
     availability,
     create_form::{self, DomainsForm, FormStep, RegistrantForm},
+    dnssec_field,
     launch_fields::{self, NoticeForm},
     new_hosts::{self, NameServer},
     path, unicode,
@@ -29,7 +30,7 @@ use registry::{
     contact::{ContactData, ContactRole},
     host::HostCreate,
     registrar,
-    tld::{self, DataModel, HostModel, Tld},
+    tld::{self, DataModel, DnssecInterface, HostModel, Tld},
     types::idn,
 };
 use std::{collections::BTreeSet, sync::Arc};
@@ -77,6 +78,15 @@ pub(super) fn tld_of(ctx: &RequestContext, stored: &str) -> Result<Option<Arc<Tl
         Some(tld::NameLocation::Registrable { tld, .. }) => Some(tld),
         _ => None,
     })
+}
+
+/// How the order takes DNSSEC data. A DS record is for one name, so an order of several names takes none.
+pub(super) fn dnssec_interface(
+    ctx: &RequestContext,
+    names: &[(String, String)],
+) -> Result<Option<DnssecInterface>, PageError> {
+    let [(_, stored)] = names else { return Ok(None) };
+    Ok(tld_of(ctx, stored)?.map(|tld| tld.policy.dnssec))
 }
 
 /// The contacts besides the registrant that the buyer's domains need in a TLD. `None`: they have no contacts at all.
@@ -128,6 +138,7 @@ struct Details {
     /// The handles for each of [`ROLES`].
     contacts: [Vec<String>; 3],
     servers: Vec<NameServer>,
+    dnssec: Option<DnssecInterface>,
     /// The commands that create the registrant and name servers.
     before: Vec<Command>,
     /// Name servers below the one new domain, which can be created only after it.
@@ -195,6 +206,7 @@ async fn details(
         registrant,
         contacts: [admin, tech, billing],
         servers,
+        dnssec: dnssec_interface(ctx, names)?,
         before,
         later,
         hosts,
@@ -244,7 +256,15 @@ async fn prepare(
     stored: &str,
     details: &Details,
 ) -> Result<Result<Prepared, ApiError>, PageError> {
-    let prepared = create_request(ctx, stored, details)?.prepare(&ctx.operation_context()?).await;
+    let mut request = create_request(ctx, stored, details)?;
+    if let Some(interface) = details.dnssec {
+        request = match dnssec_field::with_records(ctx, request, interface) {
+            Ok(request) => request,
+            Err(error) => return Ok(Err(error)),
+        };
+    }
+
+    let prepared = request.prepare(&ctx.operation_context()?).await;
     Ok(prepared.map(|mut prepared| {
         prepared.command = prepared.command.with_new_hosts(details.hosts.clone());
         prepared

@@ -3,8 +3,10 @@
 use super::{
     actions::Years,
     availability,
-    create::{FORM, buyer, chosen_names, has_picks, required_roles, sponsor, tld_of, typed_names},
-    launch_fields, new_hosts,
+    create::{
+        FORM, buyer, chosen_names, dnssec_interface, has_picks, required_roles, sponsor, tld_of, typed_names,
+    },
+    dnssec_field, launch_fields, new_hosts,
 };
 use crate::{
     components::{Alert, Block, Button, Card, Field, FieldKind, Flow, Form, Page},
@@ -111,6 +113,7 @@ fn fields(ctx: &RequestContext, step: FormStep, names: &[(String, String)]) -> R
         }
         FormStep::Servers => {
             fields.extend(ServersForm::fields(ctx));
+            fields.extend(dnssec_interface(ctx, names)?.map(|it| dnssec_field::new_field(ctx, it)));
             fields.extend(launch_fields::notice_fields(ctx, names)?);
         }
     }

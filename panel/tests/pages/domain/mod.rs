@@ -2,5 +2,6 @@
 
 mod authinfo;
 mod dependents;
+mod dnssec;
 mod locked_hosts;
 pub mod registration_rules;
