@@ -115,7 +115,7 @@ impl Query for ShowApproval {
         comparison.reveal(context, &view);
 
         let overridden = crate::dry_run::overrides::staff_warnings(context, &view, &command, &preview)?;
-        let dependents = crate::dependents_warnings(&view, &preview.losses)?;
+        let dependents = crate::loss_warnings(&view, &preview.losses)?;
         let CommandDetails { effects, policy, warnings, caveats } =
             match CommandDetails::new(context, view, *command, preview.entries).await {
                 // A request that no longer makes sense must still be readable.

@@ -1,4 +1,4 @@
-//! Warns of a hold or deletion that also stops other domains.
+//! Warns of a hold or deletion that also stops other domains, and of DS records that outlast their name servers.
 
 use registry::{
     DomainName,
@@ -8,12 +8,19 @@ use registry::{
 use std::collections::BTreeSet;
 use storage::{StorageError, View};
 
-pub(crate) fn dependents_warnings(
+pub(crate) fn loss_warnings(
     view: &View,
     losses: &BTreeSet<(DomainName, DomainLoss)>,
 ) -> Result<Vec<String>, StorageError> {
     let warning = |(name, dependents): (&DomainName, Dependents)| {
         format!("Other domains that use name servers below {name} may stop working: {dependents}.")
     };
-    Ok(host::with_dependents(view, losses.iter().map(|(name, _)| name))?.into_iter().map(warning).collect())
+    let dependents = host::with_dependents(view, losses.iter().map(|(name, _)| name))?;
+
+    let signed = losses.iter().filter(|(_, loss)| *loss == DomainLoss::Validation).map(|(name, _)| {
+        format!(
+            "{name} keeps its DS records. It stops resolving unless its new servers sign with the same keys."
+        )
+    });
+    Ok(dependents.into_iter().map(warning).chain(signed).collect())
 }

@@ -18,7 +18,7 @@ mod transfer_list;
 
 pub use check::*;
 pub use create::*;
-pub(crate) use dependents::dependents_warnings;
+pub(crate) use dependents::loss_warnings;
 pub use expiry_exemption::*;
 pub use input::*;
 pub use lifecycle_view::*;

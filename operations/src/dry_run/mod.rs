@@ -221,7 +221,7 @@ async fn describe(context: &Context, view: View, command: Command, tried: TriedC
     // The verdict doesn't depend on whether the command can be described.
     let object = if is_about_person { String::new() } else { command.object() };
     let title = format!("run {} {object}", command.name());
-    report.warnings = crate::dependents_warnings(&view, &preview.losses).unwrap_or_default();
+    report.warnings = crate::loss_warnings(&view, &preview.losses).unwrap_or_default();
     let details = CommandDetails::new(context, view, command, preview.entries).await.unwrap_or_default();
     for effect in details.effects {
         report.effects.extend(effect.to_string().lines().map(str::to_owned));

@@ -36,6 +36,8 @@ struct Consequences<'p> {
     restorable: Vec<&'p str>,
     /// Restorable domains whose refunded years are taken back.
     shortened: Vec<&'p str>,
+    /// How many signed domains get other name servers, and keep their DS records.
+    signed: usize,
     /// The earliest end of a redemption period.
     restore_until: Option<Timestamp>,
     restore_fees: BTreeMap<Currency, i64>,
@@ -57,6 +59,7 @@ pub fn alerts<'p>(
             DomainLoss::Purged => found.purged.push(name.as_str()),
             DomainLoss::Final => found.lost.push(name.as_str()),
             DomainLoss::Years => found.shortened.push(name.as_str()),
+            DomainLoss::Validation => found.signed += 1,
             DomainLoss::Restorable(until) => found.add_restorable(ctx, name, *until)?,
         }
     }
@@ -190,6 +193,11 @@ impl<'p> Consequences<'p> {
                 let text = ctx.t_args(id, &[("names", list(ctx, names, names.len()).into())]);
                 alerts.push(Alert::new(Severity::Warn, text).into());
             }
+        }
+
+        if self.signed > 0 {
+            let text = ctx.t_args("bulk-warn-signed", &[("n", self.signed.into())]);
+            alerts.push(Alert::new(Severity::Warn, text).into());
         }
 
         if let Some(until) = self.restore_until {

@@ -27,3 +27,25 @@ async fn a_domain_is_registered_with_its_ds_records() {
     confirm(&harness, USER, &order(&harness, &ds(12345)).await).await;
     assert_eq!(Vec::from_iter(harness.domain(NAME).ds.iter().map(|ds| ds.key_tag)), [12345]);
 }
+
+#[tokio::test]
+async fn a_review_warns_if_only_the_old_ds_records_meet_only_new_servers() {
+    let harness = Harness::new();
+    confirm(&harness, USER, &order(&harness, &ds(1)).await).await;
+
+    let new = "a.new.example.net b.new.example.net";
+    let warning = "1 domain has DS records";
+    for (servers, ds, warns) in [
+        (new, ds(1), true),
+        (new, format!("{}\n{}", ds(1), ds(2)), false),
+        (new, String::new(), false),
+        ("a.old.example.net b.new.example.net", ds(1), false),
+    ] {
+        let fields = [("servers", servers), ("ds", ds.as_str())];
+        let review = harness.post(USER, &format!("/domains/{NAME}/update"), &fields).await;
+        assert_has(&review, &["action=\"/apply\""]);
+        assert_eq!(review.text.contains(warning), warns, "{fields:?}");
+    }
+    let bulk = [("names", NAME), ("act", "servers"), ("servers", new)];
+    assert_has(&harness.post(USER, "/bulk", &bulk).await, &[warning]);
+}

@@ -5,7 +5,7 @@ use crate::{
     DomainName, ObjectKind, RegistrarId, auth,
     billing::{self, LedgerEntry, Money},
     contact,
-    domain::{self, DomainStage},
+    domain::{self, Domain, DomainPrevious, DomainStage},
     engine::{
         actor::Actor,
         apply::{self, ApprovalMode},
@@ -59,6 +59,9 @@ pub enum DomainLoss {
     Restorable(Timestamp),
     /// Its deletion would take back years, which a restore doesn't return.
     Years,
+    /// All its name servers would be replaced, but not its DS records. It then validates only if they sign with the
+    /// same keys.
+    Validation,
 }
 
 /// An object that would change.
@@ -261,15 +264,34 @@ pub(crate) fn losses(after: &Tx, event: &Event) -> Result<Vec<(DomainName, Domai
                 _ => Vec::new(),
             }
         }
+        (Event::Domain { change: RecordChange::Updated { was, .. }, .. }, Some(now))
+            if replaces_all_servers(was, &now) && has_only_old_ds(was, &now) =>
+        {
+            vec![DomainLoss::Validation]
+        }
         _ => Vec::new(),
     };
     Ok(losses.into_iter().map(|loss| (name.clone(), loss)).collect())
 }
 
+fn replaces_all_servers(was: &DomainPrevious, now: &Domain) -> bool {
+    let hosts = was.hosts.as_ref().unwrap_or(&now.hosts);
+    let attributes = was.attributes.as_ref().unwrap_or(&now.attributes);
+    let had_servers = !hosts.is_empty() || !attributes.is_empty();
+    let keeps_host = hosts.iter().any(|id| now.hosts.contains(id));
+    let keeps_attribute = attributes.iter().any(|old| now.attributes.iter().any(|new| new.name == old.name));
+    had_servers && now.has_name_servers() && !keeps_host && !keeps_attribute
+}
+
+fn has_only_old_ds(was: &DomainPrevious, now: &Domain) -> bool {
+    let old = was.ds.as_ref().unwrap_or(&now.ds);
+    !now.ds.is_empty() && now.ds.iter().all(|ds| old.contains(ds))
+}
+
 fn diff_event(after: &Tx, event: &Event) -> Result<Option<ObjectDiff>, StorageError> {
     Ok(Some(match event {
         Event::Domain { name, change } => {
-            diff_record::<domain::Domain>(after, name, change, domain::by_name(after, name)?)?
+            diff_record::<Domain>(after, name, change, domain::by_name(after, name)?)?
         }
         Event::Host { name, change } => {
             let now = host::by_name(after, name)?.map(|(_, host)| host);
