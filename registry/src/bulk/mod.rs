@@ -26,10 +26,11 @@ use crate::{
     Actor, ObjectKind, Refusal, RegistrarId, Reply, Timestamp,
     engine::{
         journal::JournalKey,
-        tables::{BULK_JOB, BULK_RUNNING, JOURNAL},
+        tables::{BULK_JOB, BULK_RESULT, BULK_RUNNING, JOURNAL},
     },
 };
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 use storage::{Read, Record, StorageError};
 use words::words;
 
@@ -164,6 +165,49 @@ pub fn by_number(db: &impl Read, number: u64) -> Result<Option<BulkJob>, Storage
 /// The numbers of the jobs that are not finished, those of staff first.
 pub fn running(db: &impl Read) -> Result<Vec<u64>, StorageError> {
     db.keys(&BULK_RUNNING, ..).map(|key| key.map(|(_, number)| number)).collect()
+}
+
+/// How much of a bulk action was undone, of what an undo can take back.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum UndoExtent {
+    Partial,
+    Complete,
+}
+
+/// The bulk actions, by number, that a finished undo has selected as such. It began at `since` or later.
+pub fn undone_since(db: &impl Read, since: Timestamp) -> Result<BTreeMap<u64, UndoExtent>, StorageError> {
+    let mut all = BTreeMap::new();
+    for row in db.range_rev(&BULK_JOB, ..) {
+        let (undo, job) = row?;
+        if job.started < since {
+            break;
+        }
+        let BulkWork::Undo { selection, excluded } = &job.order.work else { continue };
+        let Some(number) = selection.bulk.filter(|_| job.finished.is_some() && job.changed > 0) else {
+            continue;
+        };
+
+        let is_narrowed =
+            !selection.kinds.is_empty() || selection.since.is_some() || selection.until.is_some();
+        let has_exclusions = !excluded.is_empty() || !job.order.excluded_names.is_empty();
+        let has_rest =
+            is_narrowed || has_exclusions || job.is_cancelled || (job.left > 0 && can_retry(db, undo)?);
+        let extent = if has_rest { UndoExtent::Partial } else { UndoExtent::Complete };
+        let known = all.entry(number).or_insert(extent);
+        *known = extent.max(*known);
+    }
+    Ok(all)
+}
+
+/// Whether a job has left something that a second attempt may change. What it has created, say, is always left.
+fn can_retry(db: &impl Read, number: u64) -> Result<bool, StorageError> {
+    for row in db.range(&BULK_RESULT, (number, 0)..=(number, u64::MAX)) {
+        let (_, result) = row?;
+        if matches!(result.left, Some(LeftReason::Refused | LeftReason::Failed | LeftReason::Transferred)) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
 /// The undos of a registrar's changes that began at `since` or later, the newest first.

@@ -9,18 +9,20 @@ pub mod transfers;
 pub mod undo;
 
 use crate::{
-    components::{Button, Cell, Column, Inline, List, Page, Severity, Shape, Table},
+    components::{Button, Cell, Column, Inline, Line, List, Page, Severity, Shape, Table},
     history::{author_label, command_label},
     i18n::format_count,
     list_query::ListQuery,
     page_error::PageError,
     page_response::PageResult,
     request_context::RequestContext,
+    review::warnings,
 };
 use operations::{BulkJobView, ListBulkJobs, Query};
 use registry::{
     Outcome, Timestamp,
     audit::{history::Author, selection::changed_objects},
+    bulk::{UndoExtent, undone_since},
     view::paged_lists,
 };
 use std::{cmp::Reverse, collections::BTreeMap};
@@ -30,6 +32,8 @@ const PATH: &str = "/bulk-actions";
 const JOBS_MAX: usize = 100;
 /// How many rows of the journal it examines for the bulk actions that a form has run.
 const SCANNED_MAX: usize = 50_000;
+/// How many of its objects a row names.
+const NAMED_MAX: usize = 3;
 
 pub fn path(number: u64) -> String {
     format!("{PATH}/{number}")
@@ -48,14 +52,34 @@ fn status(ctx: &RequestContext, job: &BulkJobView) -> Inline {
     }
 }
 
+fn undone_status(ctx: &RequestContext, extent: UndoExtent) -> Inline {
+    let id = match extent {
+        UndoExtent::Partial => "bulk-partly-undone",
+        UndoExtent::Complete => "bulk-undone",
+    };
+    Inline::Status(Severity::Idle, Shape::Square, ctx.t(id))
+}
+
 /// A row of the list.
 struct Entry {
     title: Inline,
+    /// Some of the objects. A job has none, because its page lists them.
+    names: Vec<String>,
     status: Option<Inline>,
     author: Author,
     at: Timestamp,
     changes: u64,
     can_undo: bool,
+}
+
+impl Entry {
+    /// `Deleted a.example, b.example, c.example and 29 more`
+    fn description(&self, ctx: &RequestContext) -> Line {
+        let names = Vec::from_iter(self.names.iter().map(String::as_str));
+        let total = usize::try_from(self.changes).unwrap_or(usize::MAX);
+        let objects = (!names.is_empty()).then(|| Inline::Muted(warnings::list(ctx, &names, total)));
+        Line::from(self.title.clone()).and(objects)
+    }
 }
 
 /// The bulk actions in the newest rows of the journal, by number.
@@ -69,6 +93,9 @@ fn journal_entries(ctx: &RequestContext) -> Result<BTreeMap<u64, Entry>, PageErr
         let Some(number) = row.bulk.filter(|_| is_change && is_visible) else { continue };
         if let Some(entry) = all.get_mut(&number) {
             entry.changes += 1;
+            if entry.names.len() < NAMED_MAX {
+                entry.names.push(row.object.to_string());
+            }
             continue;
         }
 
@@ -79,7 +106,8 @@ fn journal_entries(ctx: &RequestContext) -> Result<BTreeMap<u64, Entry>, PageErr
         };
         let author = Author::seen_by(&ctx.view, ctx.tenant()?, &row.by)?;
         let can_undo = row.command_kind().is_some_and(undo::covers);
-        all.insert(number, Entry { title, status: None, author, at: row.at, changes: 1, can_undo });
+        let names = vec![row.object.to_string()];
+        all.insert(number, Entry { title, names, status: None, author, at: row.at, changes: 1, can_undo });
     }
     Ok(all)
 }
@@ -90,6 +118,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     for job in request.run(&ctx.operation_context()?).await?.jobs {
         let entry = Entry {
             title: Inline::link(path(job.number), result::title(&ctx, &job)),
+            names: Vec::new(),
             status: Some(status(&ctx, &job)),
             at: job.started.0,
             changes: job.changed,
@@ -97,6 +126,14 @@ pub async fn list(ctx: RequestContext) -> PageResult {
             author: job.authors.0,
         };
         all.insert(job.number, entry);
+    }
+
+    let oldest = all.values().map(|entry| entry.at).min().unwrap_or(ctx.state_time());
+    for (number, extent) in ctx.blocking(move |ctx| Ok(undone_since(&ctx.view, oldest)?)).await? {
+        if let Some(entry) = all.get_mut(&number) {
+            entry.status = Some(undone_status(&ctx, extent));
+            entry.can_undo &= extent == UndoExtent::Partial;
+        }
     }
 
     let mut all = Vec::from_iter(all);
@@ -115,7 +152,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     let row = |(number, entry): &(u64, Entry)| {
         let undo = undo::button(&ctx, *number).filter(|_| entry.can_undo);
         vec![
-            Cell::from(entry.title.clone()).sub(ctx.texts.date_time(entry.at)),
+            Cell::from(entry.description(&ctx)).sub(ctx.texts.date_time(entry.at)),
             entry.status.clone().into(),
             author_label(&ctx, &entry.author).into(),
             ctx.texts.date_time(entry.at).into(),

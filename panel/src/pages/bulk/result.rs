@@ -1,6 +1,6 @@
 //! The progress of a bulk job, its result, and the result file.
 
-use super::{PATH, label, path, review, status, undo};
+use super::{PATH, label, path, review, status, undo, undone_status};
 use crate::{
     components::{Alert, Block, Button, Card, Inline, Page, Property, Section, Severity, Stat},
     csv_export,
@@ -17,7 +17,7 @@ use crate::{
 use operations::{
     BulkJobDetails, BulkJobView, CancelBulkJob, Query, ShowBulkJob, bulk_job_items, command_title::bulk_job,
 };
-use registry::bulk::BulkStart;
+use registry::bulk::{BulkStart, UndoExtent, undone_since};
 
 /// How many of the objects that were left the page lists.
 const LISTED_MAX: usize = 100;
@@ -47,7 +47,9 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     }
     let stats = Block::Stats(vec![changed, review::count(&ctx, "bulk-left", job.left)]);
     let order = registry::bulk::by_number(&ctx.view, number)?.ok_or(PageError::NotFound)?.order;
-    let mut blocks = vec![stats, about_card(&ctx, &job, &order).into()];
+    let started = job.started.0;
+    let undone = ctx.blocking(move |ctx| Ok(undone_since(&ctx.view, started)?.remove(&number))).await?;
+    let mut blocks = vec![stats, about_card(&ctx, &job, &order, undone).into()];
 
     if job.cancelled {
         blocks.insert(0, Alert::new(Severity::Warn, ctx.t("bulk-cancel-text")).into());
@@ -81,11 +83,17 @@ pub async fn cancel(ctx: RequestContext) -> PageResult {
     preview::propose(&ctx, CancelBulkJob { number, reason: String::new() }, dialog, None).await
 }
 
-fn about_card(ctx: &RequestContext, job: &BulkJobView, order: &BulkStart) -> Card {
+fn about_card(
+    ctx: &RequestContext,
+    job: &BulkJobView,
+    order: &BulkStart,
+    undone: Option<UndoExtent>,
+) -> Card {
+    let state = undone.map_or_else(|| status(ctx, job), |extent| undone_status(ctx, extent));
     let registrar = job.registrar.as_deref().map(|handle| registrar_link(ctx, handle));
     let text = |id: &str, value: String| Some(Property::new(ctx.t(id), value));
     let properties = [
-        Some(Property::new(ctx.t("state"), status(ctx, job))),
+        Some(Property::new(ctx.t("state"), state)),
         registrar.map(|link| Property::new(ctx.t("registrar"), link)),
         text("who", author_label(ctx, &job.authors.0)),
         job.authors.1.as_ref().and_then(|by| text("decided-by", author_label(ctx, by))),
@@ -95,7 +103,9 @@ fn about_card(ctx: &RequestContext, job: &BulkJobView, order: &BulkStart) -> Car
     ];
 
     let mut buttons = vec![Button::export(format!("{}?as=csv", path(job.number)))];
-    buttons.extend(undo::button(ctx, job.number).filter(|_| can_undo(job)));
+    buttons.extend(
+        undo::button(ctx, job.number).filter(|_| can_undo(job) && undone != Some(UndoExtent::Complete)),
+    );
     if job.finished.is_none() && can_open(ctx, "/bulk-actions/{id}/cancel") {
         buttons.push(Button::new(format!("{}/cancel", path(job.number)), ctx.t("bulk-cancel")).destructive());
     }

@@ -136,6 +136,10 @@ async fn a_registrar_swaps_one_server_in_its_portfolio_and_undoes_that() {
     undo(&harness, USER, "/undo?bulk=1", &form, "honest").await;
     run_job(&harness, 2);
     assert!(NAMES.iter().all(|name| servers(&harness, name) == [KEPT, OLD]));
+    for path in ["/bulk-actions", "/bulk-actions/1"] {
+        let page = harness.get(USER, path).await.text;
+        assert!(page.contains(">Undone<") && !page.contains("href=\"/undo?bulk=1\""), "{page}");
+    }
 }
 
 #[tokio::test]
@@ -194,7 +198,7 @@ async fn deletions_are_restored_in_bulk_by_staff_or_undone_by_their_registrar() 
     let deleted = submit(&harness, USER, "/bulk", &[("names", &NAMES.join(" ")), ("act", "delete")]).await;
     let number = deleted.text.split_once("/undo?bulk=").unwrap().1.split('"').next().unwrap();
     let undo_url = format!("/undo?bulk={number}");
-    assert_has(&harness.get(USER, "/bulk-actions").await, &[&undo_url]);
+    assert_has(&harness.get(USER, "/bulk-actions").await, &[&undo_url, NAMES[0], NAMES[1], NAMES[2]]);
 
     let url = "/bulk/portfolio?do=restore";
     assert!(!harness.get(USER, url).await.text.contains("name=\"free\""));
