@@ -166,7 +166,8 @@ pub(crate) fn email_state(ctx: &RequestContext, user: &str, found: &SignIn) -> L
     let [confirmed, pending] = [found.email.as_ref(), found.unconfirmed_email()]
         .map(|sealed| ctx.panel.services.user_email(user, sealed));
     let pending = pending.map(|address| ctx.t_args("accounts-unconfirmed", &[("email", address.into())]));
-    let line = Line::from(confirmed.map(Inline::ok)).and(pending.map(Inline::warning));
+    // A status tag would capitalize the address.
+    let line = Line::from(confirmed).and(pending.map(|text| Inline::Colored(Severity::Warn, text)));
     if line.is_empty() { Inline::warning(ctx.t("accounts-is-not-set")).into() } else { line }
 }
 
@@ -426,7 +427,8 @@ pub async fn change_email(mut ctx: RequestContext) -> PageResult {
 
 pub async fn remove_email(ctx: RequestContext) -> PageResult {
     let name = find(&ctx)?.name;
-    let dialog = dialog(&ctx, "accounts-email-title", &name);
+    let title = ctx.t_args("accounts-email-title", &[("name", name.as_str().into())]);
+    let dialog = Dialog::new(title, ctx.t("accounts-remove-email"), path(&name));
     preview::propose(&ctx, with_reason(&ctx, SetUserEmail { name, email: None }), dialog, None).await
 }
 
@@ -447,8 +449,9 @@ pub async fn resume(ctx: RequestContext) -> PageResult {
 pub async fn remove(ctx: RequestContext) -> PageResult {
     let name = find(&ctx)?.name;
     let title = ctx.t_args("person-remove-title", &[("name", name.as_str().into())]);
-    let mut dialog =
-        Dialog::new(title, ctx.t("save"), known_credentials::path(&name)).back(path(&name)).destructive(true);
+    let mut dialog = Dialog::new(title, ctx.t("person-remove"), known_credentials::path(&name))
+        .back(path(&name))
+        .destructive(true);
     if RemoveForm::parse(&ctx)?.revoke {
         // They come first, because a removal can wait for approval.
         let steps = Step::all(&ctx, token_revocations(&ctx, &name)?);

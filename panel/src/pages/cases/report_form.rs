@@ -15,6 +15,7 @@ use registry::{
     Actor, Command, EmailAddress, Refusal, Reply,
     cases::{Category, DomainCaseOpen},
     crypto::document::Person,
+    types::idn::unicode_name,
 };
 
 /// How many URLs or domains one report can have.
@@ -23,7 +24,7 @@ const LINES_MAX: usize = 20;
 form! {
     struct ReportForm(ctx) {
         urls: Text = "abuse-report-urls" => rows(3)
-            .or(ctx.query.get("domain"))
+            .or(unicode_name(ctx.query.get("domain")))
             .hint("abuse-report-urls-hint")
             .required(),
         category: Text = "abuse-category" => select(categories(ctx, Category::is_abuse)),

@@ -298,8 +298,9 @@ pub async fn decide(ctx: RequestContext) -> PageResult {
         "withdraw" => WithdrawCase { holder, zone: None, reason }.prepare(&context).await,
         _ => return Err(PageError::NotFound),
     };
-    let title = format!("{}: {handle}", ctx.t(&format!("case-{word}")));
-    let dialog = Dialog::new(title, ctx.t("save"), pages::contact::path(handle)).destructive(word == "hold");
+    let action = ctx.t(&format!("case-{word}"));
+    let dialog = Dialog::new(format!("{action}: {handle}"), action, pages::contact::path(handle))
+        .destructive(word == "hold");
     preview::show(&ctx, prepared, dialog, None).await
 }
 
@@ -308,8 +309,13 @@ pub async fn open_case(ctx: RequestContext) -> PageResult {
     let OpeningForm { level, reason } = OpeningForm::parse(&ctx)?;
     let open = OpenCase { name: name.into(), level, reason };
     let title = ctx.t_args("case-open-title", &[("name", name.into())]);
-    preview::propose(&ctx, open, Dialog::new(title, ctx.t("save"), crate::pages::domain::path(name)), None)
-        .await
+    preview::propose(
+        &ctx,
+        open,
+        Dialog::new(title, ctx.t("case-open"), crate::pages::domain::path(name)),
+        None,
+    )
+    .await
 }
 
 /// Staff review evidence and decide on delayed suspensions. A registrar gets its customers to verify.

@@ -46,6 +46,8 @@ async fn a_removal_lists_what_still_works_with_a_page_or_a_command() {
 
     let review = harness.post("alpha-owner", "/people/alpha-engineer/remove", &[]).await;
     assert_has(&review, &["Allowed network", "192.0.2.0/24", "href=\"/access\""]);
+    let button = review.text.split_once("action=\"/apply\"").unwrap().1.split_once("</form>").unwrap().0;
+    assert!(button.contains("Remove user"), "{button}");
     assert!(!review.text.contains("namingo-admin"));
 
     let list = confirm(&harness, "alpha-owner", &review).await.location;

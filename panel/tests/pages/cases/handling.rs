@@ -310,3 +310,9 @@ async fn pages_promise_no_mail_while_it_waits() {
         assert_has(&harness.get("alpha-owner", path).await, &[delay]);
     }
 }
+
+#[tokio::test]
+async fn a_link_fills_in_the_abuse_form_with_a_readable_name() {
+    let page = Harness::new().get("", "/abuse?domain=xn--caf-dma.example").await;
+    assert!(page.text.contains("café.example</textarea>"), "{}", page.text);
+}
