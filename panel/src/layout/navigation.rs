@@ -41,7 +41,7 @@ const STAFF_MENU: &[Entry] = &[
         icon: "globe",
         tabs: &[
             tab("domains", "how-to/domains.md"),
-            tab("contacts", "how-to/control-panel.md#add-or-change-a-contact"),
+            tab("contacts", "how-to/control-panel.md#look-at-a-contact"),
             tab("hosts", "how-to/control-panel.md#add-or-change-a-host"),
             tab("transfers", "how-to/control-panel.md#follow-transfers"),
             tab("pending-creates", "how-to/registration-rules.md#approve-each-registration"),
@@ -98,7 +98,7 @@ const STAFF_MENU: &[Entry] = &[
         key: "system",
         icon: "host",
         tabs: &[
-            tab("cluster", "how-to/nodes.md"),
+            tab("cluster", "how-to/control-panel.md#watch-the-cluster"),
             tab("usage", "how-to/write-budgets.md#see-who-causes-the-load"),
             tab("dns", "how-to/dns.md"),
             tab("delegations", "how-to/delegations.md"),

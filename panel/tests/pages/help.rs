@@ -164,6 +164,8 @@ async fn the_help_link_depends_on_the_section_and_the_user() {
     for (user, path, guide) in [
         ("administrator", "/domains/alpha-name.test", "docs/how-to/domains.md"),
         ("administrator", "/cases", "docs/how-to/cases.md"),
+        ("administrator", "/contacts/alpha-owner", "docs/how-to/control-panel.md#look-at-a-contact"),
+        ("administrator", "/cluster", "docs/how-to/control-panel.md#watch-the-cluster"),
         ("alpha-owner", "/cases", "docs/how-to/registrar-panel.md#answer-a-case"),
         ("administrator", "/seller", "docs/how-to/billing.md#set-up-invoices"),
         ("administrator", "/domains/alpha-name.test/hold", "docs/how-to/domains.md#put-a-domain-on-hold"),
