@@ -309,6 +309,8 @@ features! {
     DecisionsKeepTheirTarget = 10,
         "A disclosure, a review of claims, an approval and a request for a registry lock hold only for the objects and \
          the data that their authors saw.";
+    RenewalsAndEditsWaitTogether = 10,
+        "A renewal and an edit of the same domain don't outdate each other's request for approval.";
     PasswordOnlyOnLoopback = 10,
         "A registrar with neither a certificate nor a network logs in to EPP only from loopback. Access from anywhere is \
          stored as two networks, which the raise and a sandbox set.";

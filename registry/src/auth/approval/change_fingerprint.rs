@@ -19,6 +19,15 @@ fn encode(value: &impl Serialize) -> Vec<u8> {
 /// The fingerprint stays equal until somebody changes any of that. It leaves out dates, which move on while the
 /// approval is pending.
 pub(super) fn fingerprint(ctx: &RuleContext<'_>, command: &Command) -> Result<[u8; 32], StorageError> {
+    fingerprint_at(ctx, command, None)
+}
+
+/// The fingerprint as it was when `earlier` was the last change of the command's domain. `None`: as it is now.
+pub(super) fn fingerprint_at(
+    ctx: &RuleContext<'_>,
+    command: &Command,
+    earlier: Option<JournalKey>,
+) -> Result<[u8; 32], StorageError> {
     // A command that writes an object twice finds its own row there, and the request and the grant have different rows.
     let own_row = Feature::ApprovalIgnoresOwnWrites.is_on(ctx)?.then_some(ctx.row);
 
@@ -28,9 +37,17 @@ pub(super) fn fingerprint(ctx: &RuleContext<'_>, command: &Command) -> Result<[u
         _ => false,
     };
 
+    let object = command.object();
+    let version_of = |event: &Event| match event {
+        Event::Domain { name, .. } if earlier.is_some() && name.as_str().eq_ignore_ascii_case(&object) => {
+            Some(encode(&(name.as_str(), earlier)))
+        }
+        _ => version(event, own_row),
+    };
+
     let mut hash = Context::new(&SHA256);
     let events = ctx.events.iter().filter(|event| !is_new_host(event));
-    events.filter_map(|event| version(event, own_row)).for_each(|version| hash.update(&version));
+    events.filter_map(version_of).for_each(|version| hash.update(&version));
     let mut bytes = [0; 32];
     bytes.copy_from_slice(hash.finish().as_ref());
     Ok(bytes)

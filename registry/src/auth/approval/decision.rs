@@ -2,7 +2,7 @@
 
 use super::{
     Approval, ApprovalDecision, CommandTitle, access_reduction, by_number, change_fingerprint::fingerprint,
-    not_found, title::TITLE_BYTES_MAX,
+    not_found, title::TITLE_BYTES_MAX, unrelated_changes,
 };
 use crate::{
     NameBinding, RecordVersion, auth, billing,
@@ -102,7 +102,8 @@ impl Rule for ApprovalGrant {
 
         // The approval holds only for the effects that the command had when it was planned.
         let holds_anyway = only_reduces_access || registry_lock::is_end(&command);
-        let has_other_effects = has_record_changed || fingerprint(ctx, &command)? != old.fingerprint;
+        let has_changed = has_record_changed || fingerprint(ctx, &command)? != old.fingerprint;
+        let has_other_effects = has_changed && !unrelated_changes::are_only_difference(ctx, &command, &old)?;
         if has_other_target || has_other_effects && !holds_anyway {
             return Err(stale());
         }

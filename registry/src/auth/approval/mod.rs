@@ -13,6 +13,7 @@ mod request;
 mod settings;
 mod title;
 mod unapproved_daily_totals;
+mod unrelated_changes;
 pub(super) mod when_required;
 
 pub use bulk_check::exceeds_daily_holds;

@@ -8,7 +8,7 @@ use crate::{
     },
     fixture::*,
     refusals::{
-        domain_lifecycle::statuses,
+        domain_lifecycle::{renew, statuses, update},
         registrant_verification::{decide, review, verifying},
     },
 };
@@ -20,7 +20,7 @@ use registry::{
     },
     billing::{ManualEntry, ManualEntryBatch, Money, PurchaseTerms},
     contact::{ContactData, ContactDelete},
-    domain::{self, DomainCreate},
+    domain::{self, DomainAddRem, DomainCreate, DomainUpdate, NameServers},
     engine::{scheduler::TICK_MAX, tables::LABEL_ENTRY},
     repository::{RepositorySettings, SettingsSet},
     tld::{DataModel, LabelBatch, PendingState, ReservationType},
@@ -197,6 +197,53 @@ fn approved_settings_do_not_undo_a_later_change() {
     });
     fixture.done(&staff("bob"), grant(numbers[0]));
     assert_eq!(fixture.refused(&staff("bob"), grant(numbers[1])).reason(), "approval_invalid");
+}
+
+fn add_server(host: &str) -> Command {
+    let add = DomainAddRem { hosts: NameServers::Objects(vec![host.into()]), ..DomainAddRem::default() };
+    update(DomainUpdate { name: "a.example".into(), add, ..DomainUpdate::default() })
+}
+
+/// Request 1 renews a domain, and request 2 gives it a name server.
+fn with_renewal_and_edit(fixture: Fixture) -> Fixture {
+    let fixture = with_staff(fixture).with_domain("a.example");
+    for host in ["ns1.other.net", "ns2.other.net"] {
+        fixture.done(&ALPHA, create_host(host, &[]));
+    }
+    request_as_ada(&fixture, renew("a.example", &fixture.now().plus_years(1).date(), 1));
+    request_as_ada(&fixture, add_server("ns1.other.net"));
+    fixture
+}
+
+#[test]
+fn a_renewal_and_an_edit_are_approved_in_either_order() {
+    for [first, second] in [[1, 2], [2, 1]] {
+        let fixture = with_renewal_and_edit(Fixture::new());
+        fixture.done(&staff("bob"), grant(first));
+        fixture.done(&staff("bob"), grant(second));
+        let name = DomainName::parse("a.example").unwrap();
+        let found = domain::by_name(&fixture.view(), &name).unwrap().unwrap();
+        assert_eq!((found.hosts.len(), found.expiry.date()), (1, fixture.now().plus_years(2).date()));
+
+        let old = with_renewal_and_edit(Fixture::at_level(9));
+        old.done(&staff("bob"), grant(first));
+        assert_eq!(old.refused(&staff("bob"), grant(second)).reason(), "approval_invalid");
+    }
+}
+
+#[test]
+fn an_unrelated_change_hides_no_other_from_the_decider() {
+    let fixture = with_renewal_and_edit(Fixture::new());
+    fixture.done(&ALPHA, add_server("ns2.other.net"));
+    fixture.done(&staff("bob"), grant(1));
+    assert_eq!(fixture.refused(&staff("bob"), grant(2)).reason(), "approval_invalid");
+
+    // The hold counts although it was lifted.
+    let fixture = with_renewal_and_edit(Fixture::new());
+    fixture.done(&ALPHA, statuses("a.example", &["clientHold"], &[]));
+    fixture.done(&ALPHA, statuses("a.example", &[], &["clientHold"]));
+    fixture.done(&ALPHA, add_server("ns2.other.net"));
+    assert_eq!(fixture.refused(&staff("bob"), grant(1)).reason(), "approval_invalid");
 }
 
 #[test]
