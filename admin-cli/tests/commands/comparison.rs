@@ -70,7 +70,7 @@ async fn assert_request_names(node: &Node, number: usize, value: &str) {
     let show = format!("approval show {number}");
     let shown = run(node, &show).await;
     assert!(shown.contains(value), "no {value} in {shown}");
-    run(node, &format!("approval reject {number}")).await;
+    run(node, &format!("approval reject {number} --reason wrong")).await;
     let shown = run(node, &show).await;
     assert!(shown.contains(value), "no {value} in {shown}");
 }

@@ -128,9 +128,9 @@ async fn the_summary_of_a_decision_has_no_personal_data() {
     operator.run("user invite carl --role support --email carl@registry.example", 4).await;
     assert_has(&as_root(&node, "approval show 1").await, &["carl@registry.example"]);
 
-    as_root(&node, "approval reject 1").await;
+    as_root(&node, "approval reject 1 --reason duplicate").await;
     let decided = as_root(&node, "approval show 1").await;
-    assert_has(&decided, &["invite carl", "support"]);
+    assert_has(&decided, &["invite carl", "support", "duplicate"]);
     assert!(!decided.contains("carl@"), "{decided}");
 }
 

@@ -3,7 +3,7 @@
 use super::{command_title, user_removal::credentials_hint};
 use crate::{
     ApiError, CommandDetails, Comparison, Context, DateTime, Mutation, ObjectChange, Open, PolicyChange,
-    Prepared, Query, RecordDiff, context::scan,
+    Prepared, Query, RecordDiff, context::scan, operation::with_valid_reason,
 };
 use clap::Args;
 use registry::{
@@ -224,7 +224,7 @@ pub fn move_all_command(all: &RegistrarMoveAll) -> String {
 pub struct RejectApproval {
     /// The number of the approval
     pub number: u64,
-    /// The reason, kept in the journal
+    /// The reason, for the author and the journal. Required, unless you withdraw your own request
     #[serde(default)]
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     pub reason: String,
@@ -232,6 +232,15 @@ pub struct RejectApproval {
 
 impl Mutation for RejectApproval {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        let by = with_valid_reason(context.actor(), &self.reason)?;
+        // The rule reports a request that can't be decided on.
+        let stored = approval::by_number(&context.view().await?, self.number).ok();
+        let needs_reason = stored.is_some_and(|request| request.decision.is_none() && !request.is_by(&by));
+        if needs_reason && by.is_operator() && by.reason().is_empty() {
+            let message = "a reason is required: it tells the author why the request was rejected";
+            return Err(ApiError::bad_request("reason", message));
+        }
+
         let summary = summarize(context, self.number).await?;
         let title = title(context, self.number).await?;
         let reject = Command::ApprovalReject(ApprovalReject { number: self.number, summary, title });
@@ -321,6 +330,9 @@ pub struct ApprovalView {
     pub decided_by: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub decided: Option<DateTime>,
+    /// Why it was rejected.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub decision_reason: Option<String>,
 }
 
 impl ApprovalView {
@@ -331,6 +343,7 @@ impl ApprovalView {
             by: String::new(),
             reason: String::new(),
             decided_by: None,
+            decision_reason: None,
             ..self
         }
     }
@@ -368,6 +381,7 @@ fn to_view(view: &View, number: u64, pending: Approval, at: Timestamp) -> Result
         None => ApprovalState::Over,
     };
     let decided_by = pending.decision.as_ref().map(|decision| Author::new(view, &decision.by)).transpose()?;
+    let decision_reason = pending.decision.as_ref().map(|decision| decision.by.reason().to_owned());
     Ok(ApprovalView {
         number,
         verb: pending.command_name,
@@ -379,6 +393,7 @@ fn to_view(view: &View, number: u64, pending: Approval, at: Timestamp) -> Result
         state: state.into(),
         decided_by: decided_by.map(|by| by.to_string()),
         decided: pending.decision.map(|decision| DateTime(decision.at)),
+        decision_reason: decision_reason.filter(|reason| !reason.is_empty()),
     })
 }
 

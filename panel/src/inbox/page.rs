@@ -30,6 +30,8 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         page.subtitle.extend(doctor::checklist_link(&ctx).map(Line::from));
     }
 
+    let rejections = ctx.blocking(pages::auth::request_alerts::own_rejections).await?;
+    page.blocks.extend(rejections.into_iter().map(Block::Alert));
     page.blocks.extend(ctx.blocking(tld::first_steps).await?.map(Block::Card));
     let items = ctx.blocking(counts::refresh).await?;
     page = page.block(card(&ctx, items, "waiting-none"));

@@ -3,8 +3,11 @@
 use crate::{
     components::{Block, Button, Card, Field, Form, Inline, Line, Page, Property, Section, Tab},
     forms::{StaffReason, form},
+    page_error::PageError,
+    pages::auth::request_alerts,
     request_context::RequestContext,
 };
+use registry::ObjectKind;
 
 form! {
     pub struct DeleteForm {
@@ -79,6 +82,13 @@ impl<'c> ObjectPage<'c> {
             page = page.subtitle(text);
         }
         self.open_form = Some(page.form(form.back(self.ctx, &self.path)));
+    }
+
+    /// Shows staff the object's requests for approval, above each tab.
+    pub fn waiting_requests(&mut self, kind: ObjectKind, name: &str) -> Result<(), PageError> {
+        let alerts = request_alerts::waiting_for(self.ctx, kind, name)?;
+        self.page.blocks.extend(alerts.into_iter().map(Block::Alert));
+        Ok(())
     }
 
     /// Adds the first tab: the main content, and supporting details without frames.

@@ -201,6 +201,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     }
 
     let details = Card::new("details", ctx.t("details")).section(Section::Properties(properties));
+    object.waiting_requests(ObjectKind::Host, host.name.as_str())?;
     let history = History::load(&ctx, ObjectKind::Host, host.name.as_str())?;
     let all = has_more.then(|| format!("/domains?q=ns:{}", host.name));
     let used = object_page::used_by_card(&ctx, linked_domains, all);

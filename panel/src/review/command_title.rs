@@ -59,7 +59,7 @@ pub fn by_kind(ctx: &RequestContext, kind: CommandKind, object: &str) -> Option<
     ctx.texts.find(&id, &[("name", name.into())])
 }
 
-fn is_about_registrar(kind: CommandKind) -> bool {
+pub fn is_about_registrar(kind: CommandKind) -> bool {
     kind.family() == CommandFamily::Registrar
         || matches!(
             kind,

@@ -30,6 +30,7 @@ pub(crate) fn draft(
         }
         UserMail::Approval { number } if is_awaited(view, &user, number)? => ("user-approval", None),
         UserMail::Inbox { .. } | UserMail::Approval { .. } => return Ok(Ok(None)),
+        UserMail::RequestRejected { .. } => ("user-request-rejected", None),
         UserMail::CredentialsChanged => ("user-credentials-changed", None),
         UserMail::RecoveryCodeUsed => ("user-recovery-code", None),
         UserMail::CodesRefused => ("user-codes-refused", None),
@@ -59,7 +60,9 @@ pub(crate) fn draft(
                 sections.push(TemplateSection { template: "user-inbox-end", args: Vec::new() });
                 Some(String::new())
             }
-            UserMail::Approval { number } => Some(format!("approvals/{number}")),
+            UserMail::Approval { number } | UserMail::RequestRejected { number } => {
+                Some(format!("approvals/{number}"))
+            }
             _ => link.map(|link| link.path(keys, name, LinkChannel::Mail)).transpose()?,
         };
         let content = MailContent {

@@ -311,6 +311,7 @@ features! {
          the data that their authors saw.";
     RenewalsAndEditsWaitTogether = 10,
         "A renewal and an edit of the same domain don't outdate each other's request for approval.";
+    RejectionsMailed = 10, "The author of a request for approval gets a mail when it is rejected.";
     PasswordOnlyOnLoopback = 10,
         "A registrar with neither a certificate nor a network logs in to EPP only from loopback. Access from anywhere is \
          stored as two networks, which the raise and a sandbox set.";

@@ -31,7 +31,7 @@ pub enum ApprovalCommand {
     /// If the objects have changed since, nothing happens. The author must then submit the command again.
     #[command(after_long_help = "Example:\n  namingo-admin approval approve 3")]
     Approve(GrantApproval),
-    /// Reject a pending command. Its author can do this, too.
+    /// Reject a pending command, and tell its author why. The author can withdraw it in the same way.
     #[command(after_long_help = "Example:\n  namingo-admin approval reject 3 --reason \"wrong price\"")]
     Reject(RejectApproval),
     /// Show or change which optional parts of four-eyes approval are on.
@@ -113,6 +113,7 @@ fn render(pending: &ApprovalDetails) -> String {
         .with("state", &approval.state)
         .with_optional("decided by", approval.decided_by.as_ref())
         .with_optional("decided", approval.decided)
+        .with_optional("because", approval.decision_reason.as_ref())
         .with_each("would change", pending.objects.iter().flat_map(lines))
         .with_each("would", operations::effects_beyond(&pending.effects, &pending.objects))
         .with_each("summary", pending.summary.iter())

@@ -3,17 +3,18 @@
 use super::{
     approval_settings,
     outdated_requests::{self, is_own, path},
+    request_alerts,
 };
 use crate::{
     components::{
         Alert, Button, Card, Cell, Column, Field, Form, Inline, Line, Page, Property, Section, Severity,
         Shape, Table,
     },
-    forms::{Checkbox, Text, form},
+    forms::{Options, Reason, Text, form},
     history::actor_label,
     inbox::{Due, Inbox, Task, TaskKind},
     page_error::PageError,
-    page_response::PageResult,
+    page_response::{PageResponse, PageResult},
     pages::{cases, domain::link_if_visible, tld::life_card},
     request_context::RequestContext,
     review::{
@@ -26,7 +27,7 @@ use crate::{
     row_limit::RowLimit,
     stored_texts,
 };
-use operations::{GrantApproval, Mutation, Prepared, RejectApproval};
+use operations::{ApiError, Context, GrantApproval, Mutation, Prepared, RejectApproval};
 use registry::{
     Command, CommandFamily, CommandKind,
     audit::history,
@@ -34,27 +35,27 @@ use registry::{
     bulk::BulkWork,
     registry_lock,
     tld::AdmittedRegistrars,
+    types::idn::unicode_name,
 };
 
 const ROWS: usize = 50;
 
 form! {
-    struct DecisionForm(ctx, word: &str, together: u64) {
-        say: Text => hidden(word),
-        all: Checkbox => only_if(together > 1).value("yes")
-            .label(ctx.t_args("approval-all", &[("n", together.into())])),
+    /// It shows the fields of a rejection. `scopes` is empty unless the request is part of a batch.
+    struct DecisionForm(ctx, scopes: Options, is_withdrawal: bool) {
+        say: Text => hidden("refuse"),
+        all: Text = "approval-scope" => only_if(!scopes.is_empty()).select(scopes),
+        reason: Reason => only_if(!is_withdrawal).hint("approval-reason-hint"),
     }
 }
 
-fn status(ctx: &RequestContext, approval: &Approval, is_outdated: bool) -> Inline {
+pub(super) fn status(ctx: &RequestContext, approval: &Approval, is_outdated: bool) -> Inline {
     match &approval.decision {
         None if is_outdated && approval.is_pending(ctx.state_time()) => {
             Inline::warning(ctx.t("approval-outdated"))
         }
         Some(decision) if decision.is_approved => Inline::ok(ctx.t("approved")),
-        Some(decision)
-            if decision.by.user_name().is_some_and(|name| approval.author.user_name() == Some(name)) =>
-        {
+        Some(decision) if approval.is_by(&decision.by) => {
             Inline::Status(Severity::Idle, Shape::Ring, ctx.t("approval-withdrawn"))
         }
         Some(_) => Inline::Status(Severity::Idle, Shape::Square, ctx.t("refused")),
@@ -102,7 +103,7 @@ fn is_same_batch(ctx: &RequestContext, one: &Approval, other: &Approval) -> bool
         && title(one) == title(other)
 }
 
-fn is_about_domain(kind: CommandKind) -> bool {
+pub(super) fn is_about_domain(kind: CommandKind) -> bool {
     kind.family() == CommandFamily::Domain || kind == CommandKind::RegistryLockAct
 }
 
@@ -112,6 +113,12 @@ struct Request {
     approval: Approval,
     /// Whether it is pending, but nothing of it can be approved.
     is_outdated: bool,
+}
+
+/// `a.example and 2 more`
+pub(super) fn batch_object(ctx: &RequestContext, first: &Approval, count: usize) -> String {
+    let name = unicode_name(&first.object).into_owned();
+    ctx.t_args("approval-and-more", &[("name", name.into()), ("n", (count as u64 - 1).into())])
 }
 
 /// The pending requests that `is_wanted`, newest first.
@@ -127,8 +134,7 @@ fn pending_groups(
             continue;
         }
         if group.len() > 1 {
-            let args = [("name", approval.object.clone().into()), ("n", (group.len() as u64 - 1).into())];
-            approval.object = ctx.t_args("approval-and-more", &args);
+            approval.object = batch_object(ctx, &approval, group.len());
         }
 
         let mut current = None;
@@ -189,52 +195,86 @@ fn find(ctx: &RequestContext) -> Result<(u64, Approval), PageError> {
 
 pub fn author_properties(ctx: &RequestContext, approval: &Approval) -> Result<Vec<Property>, PageError> {
     let author = Property::new(ctx.t("who"), actor_label(ctx, &approval.author)?);
-    Ok(vec![author, Property::new(ctx.t("reason"), approval.author.reason())])
+    let reason = approval.author.reason();
+    let mut properties = vec![author];
+    properties.extend((!reason.is_empty()).then(|| Property::new(ctx.t("reason"), reason)));
+    Ok(properties)
 }
 
-pub async fn show(ctx: RequestContext) -> PageResult {
-    let (number, approval) = find(&ctx)?;
-    let mut properties = author_properties(&ctx, &approval)?;
+fn details_card(ctx: &RequestContext, approval: &Approval) -> Result<Card, PageError> {
+    let mut properties = author_properties(ctx, approval)?;
     properties.extend([
         Property::new(ctx.t("asked-on"), ctx.texts.date_time(approval.requested)),
         Property::new(ctx.t("until-when"), ctx.texts.date_time(approval.until)),
     ]);
     if let Some(case) = stored_texts::case_number(&approval.object) {
-        let link = routes::can_open(&ctx, "/cases/{id}")
-            .then(|| Inline::link(cases::path(case), cases::title(&ctx, case)));
+        let link = routes::can_open(ctx, "/cases/{id}")
+            .then(|| Inline::link(cases::path(case), cases::title(ctx, case)));
         properties.extend(link.map(|link| Property::new(ctx.t("approval-subject"), link)));
     } else if approval.command_kind().is_some_and(is_about_domain) {
-        properties.push(Property::new(ctx.t("approval-subject"), link_if_visible(&ctx, &approval.object)));
+        properties.push(Property::new(ctx.t("approval-subject"), link_if_visible(ctx, &approval.object)));
     }
     if let Some(decision) = &approval.decision {
-        properties.push(Property::new(ctx.t("decided-by"), actor_label(&ctx, &decision.by)?));
+        properties.push(Property::new(ctx.t("decided-by"), actor_label(ctx, &decision.by)?));
     }
+    Ok(Card::new("about", ctx.t("details")).section(Section::Properties(properties)))
+}
 
-    let obstacle = outdated_requests::obstacle(&ctx, number)?.filter(|_| approval.planned.is_some());
-    let mut page = Page::new("approvals", title(&ctx, &approval))
+/// All requests of a batch. The page's other cards are about the one that it is for.
+fn batch_card(ctx: &RequestContext, approval: &Approval, batch: &[(u64, Approval)]) -> Card {
+    let links =
+        batch.iter().map(|(number, it)| Line::from(Inline::link(path(*number), unicode_name(&it.object))));
+    let name = unicode_name(&approval.object).into_owned();
+    Card::new("batch", ctx.t_args("batch-names", &[("n", (batch.len() as u64).into())]))
+        .hint(ctx.t_args("approval-batch-hint", &[("name", name.into())]))
+        .section(Line::joined(links, ","))
+}
+
+pub async fn show(ctx: RequestContext) -> PageResult {
+    let (number, approval) = find(&ctx)?;
+    Ok(request_page(&ctx, number, &approval).await?.into())
+}
+
+async fn request_page(ctx: &RequestContext, number: u64, approval: &Approval) -> Result<Page, PageError> {
+    let batch =
+        if approval.is_pending(ctx.state_time()) { pending_in_batch(ctx, approval)? } else { Vec::new() };
+    let together = batch.len() as u64;
+    let heading = if together > 1 {
+        title(ctx, &Approval { object: batch_object(ctx, approval, batch.len()), ..approval.clone() })
+    } else {
+        title(ctx, approval)
+    };
+
+    let obstacle = outdated_requests::obstacle(ctx, number)?.filter(|_| approval.planned.is_some());
+    let mut page = Page::new("approvals", heading)
         .breadcrumb("/approvals", ctx.t("menu-approvals"))
-        .status(status(&ctx, &approval, obstacle.is_some()))
-        .block(Card::new("about", ctx.t("details")).section(Section::Properties(properties)));
+        .status(status(ctx, approval, obstacle.is_some()))
+        .block(details_card(ctx, approval)?);
+    if let Some(rejection) = approval.rejection() {
+        page = page.alert(Alert::new(Severity::Warn, request_alerts::rejection_text(ctx, rejection)?));
+    }
+    if together > 1 {
+        page = page.block(batch_card(ctx, approval, &batch));
+    }
 
     if !approval.summary.is_empty() {
         let lines = approval
             .summary
             .iter()
-            .map(|line| Line::from(stored_texts::summary_line(&ctx, &approval, line)))
+            .map(|line| Line::from(stored_texts::summary_line(ctx, approval, line)))
             .collect();
         page =
             page.block(Card::new("summary", ctx.t("approval-summary")).section(Section::Paragraphs(lines)));
     }
 
-    let Some(command) = &approval.planned else { return Ok(page.into()) };
-    if let Some(since) = registry_lock::began_after_request(&ctx.view, &approval)? {
+    let Some(command) = &approval.planned else { return Ok(page) };
+    if let Some(since) = registry_lock::began_after_request(&ctx.view, approval)? {
         let text = ctx.t_args("approval-newer-lock", &[("date", ctx.texts.date_time(since).into())]);
         page = page.alert(Alert::new(Severity::Warn, text));
     }
     let mut forms = Vec::new();
-    let together = pending_in_batch(&ctx, &approval)?.len() as u64;
     if let Some(refusal) = obstacle {
-        let outdated = outdated_requests::describe(&ctx, number, &approval, command, &refusal).await?;
+        let outdated = outdated_requests::describe(ctx, number, approval, command, &refusal).await?;
         page = page.alert(outdated.alert);
         page.blocks.extend(outdated.blocks);
         forms.extend(outdated.form);
@@ -243,25 +283,37 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         let preview =
             history::PreviewDraft::new(&ctx.view, now).preview_approved(&approval.author, command)?;
         let grant = Command::ApprovalGrant(ApprovalGrant::new(number));
-        page.blocks.extend(effect_cards::blocks(&ctx, ctx.view.clone(), &grant, &preview).await?);
-        if let Some(policy) = review::policy::of_new_tld(&ctx, command)? {
+        page.blocks.extend(effect_cards::blocks(ctx, ctx.view.clone(), &grant, &preview).await?);
+        if let Some(policy) = review::policy::of_new_tld(ctx, command)? {
             if matches!(policy.registrars, AdmittedRegistrars::All) {
                 page = page.block(Alert::new(Severity::Info, ctx.t("approval-opens-to-all")));
             }
-            page = page.block(life_card::card(&ctx, policy));
+            page = page.block(life_card::card(ctx, policy));
         }
-        forms.extend(grant_forms(&ctx, number, &approval, together).await?);
+        forms.extend(grant_forms(ctx, number, approval, together).await?);
     }
 
-    if preview::check(&ctx, &Command::ApprovalReject(ApprovalReject::new(number))).is_ok() {
-        let id = if is_own(&ctx, &approval) { "approval-withdraw" } else { "approval-refuse" };
-        let form = Form::new(path(number), DecisionForm::fields(&ctx, "refuse", together), ctx.t(id));
-        forms.push(form.destructive(true).hint(ctx.t("approval-refuse-hint")));
+    if preview::check(ctx, &Command::ApprovalReject(ApprovalReject::new(number))).is_ok() {
+        forms.push(reject_form(ctx, number, approval, together));
     }
     if !forms.is_empty() {
         page = page.block(forms.into_iter().fold(Card::new("decide", ctx.t("your-decision")), Card::section));
     }
-    Ok(page.into())
+    Ok(page)
+}
+
+/// Like the main button, it applies to the whole batch at first.
+fn reject_form(ctx: &RequestContext, number: u64, approval: &Approval, together: u64) -> Form {
+    let mut scopes = Options::new();
+    if together > 1 {
+        let name = unicode_name(&approval.object).into_owned();
+        scopes.push(("yes".into(), ctx.t_args("approval-scope-all", &[("n", together.into())])));
+        scopes.push(("no".into(), ctx.t_args("approval-scope-one", &[("name", name.into())])));
+    }
+    let is_withdrawal = is_own(ctx, approval);
+    let id = if is_withdrawal { "approval-withdraw" } else { "approval-refuse" };
+    let form = Form::new(path(number), DecisionForm::fields(ctx, scopes, is_withdrawal), ctx.t(id));
+    form.destructive(true).hint(ctx.t("approval-refuse-hint"))
 }
 
 /// The button that approves what the page shows. Those of a whole batch are collected at the click, so a review follows.
@@ -275,7 +327,8 @@ async fn grant_forms(
         return Ok(Vec::new());
     }
     let dialog = Dialog::new(title(ctx, approval), ctx.t("approval-grant"), path(number));
-    let grant = preview::inline_form(ctx, prepare_decision(ctx, "grant", number).await?, dialog)?;
+    let prepared = GrantApproval { number, force: false }.prepare(&ctx.operation_context()?).await?;
+    let Some(grant) = preview::inline_form(ctx, prepared, dialog)? else { return Ok(Vec::new()) };
 
     let hint = match approval.planned.as_deref() {
         Some(Command::BulkStart(_)) => ctx.t("approval-grant-job-hint"),
@@ -284,24 +337,27 @@ async fn grant_forms(
         }
         _ => ctx.t("approval-grant-hint"),
     };
-    let mut forms = Vec::from_iter(grant.map(|form| form.hint(hint)));
-    if together > 1 {
-        let fields = vec![Field::hidden("say", "grant"), Field::hidden("all", "yes")];
-        forms.push(Form::new(
-            path(number),
-            fields,
-            ctx.t_args("approval-grant-all", &[("n", together.into())]),
-        ));
+    if together <= 1 {
+        return Ok(vec![grant.hint(hint)]);
     }
-    Ok(forms)
+
+    let fields = vec![Field::hidden("say", "grant"), Field::hidden("all", "yes")];
+    let all = Form::new(path(number), fields, ctx.t_args("approval-grant-all", &[("n", together.into())]));
+    let name = unicode_name(&approval.object).into_owned();
+    let button = ctx.t_args("approval-grant-one", &[("name", name.into())]);
+    Ok(vec![Form { is_primary: true, ..all }, Form { is_primary: false, button, ..grant.hint(hint) }])
 }
 
-async fn prepare_decision(ctx: &RequestContext, word: &str, number: u64) -> Result<Prepared, PageError> {
-    let context = ctx.operation_context()?;
-    Ok(match word {
-        "grant" => GrantApproval { number, force: false }.prepare(&context).await?,
-        _ => RejectApproval { number, reason: String::new() }.prepare(&context).await?,
-    })
+async fn prepare_decision(
+    context: &Context,
+    input: &DecisionForm,
+    number: u64,
+) -> Result<Prepared, ApiError> {
+    if input.say == "grant" {
+        GrantApproval { number, force: false }.prepare(context).await
+    } else {
+        RejectApproval { number, reason: input.reason.clone() }.prepare(context).await
+    }
 }
 
 pub async fn decide(ctx: RequestContext) -> PageResult {
@@ -314,17 +370,27 @@ pub async fn decide(ctx: RequestContext) -> PageResult {
     let title = title(&ctx, &approval);
     let to = path(number);
 
-    if input.all {
+    let context = ctx.operation_context()?;
+    let decision = match prepare_decision(&context, &input, number).await {
+        Ok(decision) => decision,
+        Err(error) => {
+            let alert = preview::error_alert(&ctx, error)?;
+            let page = Box::pin(request_page(&ctx, number, &approval)).await?;
+            return Ok(PageResponse::InvalidForm(Box::new(page.alert(alert))));
+        }
+    };
+
+    if input.all == "yes" {
         let all = pending_in_batch(&ctx, &approval)?;
         let object = ctx.t_args("batch-names", &[("n", (all.len() as u64).into())]);
         let mut commands = Vec::new();
         for (number, one) in all {
-            commands.push((one.object, prepare_decision(&ctx, word, number).await?.command));
+            commands.push((one.object, prepare_decision(&context, &input, number).await?.command));
         }
         let batch = BulkProposal {
             title: self::title(&ctx, &Approval { object, ..approval }),
             button: ctx.t(&format!("approval-{word}")),
-            reason: String::new(),
+            reason: decision.reason,
             destructive: word == "refuse",
             back: to,
             commands,
@@ -333,7 +399,6 @@ pub async fn decide(ctx: RequestContext) -> PageResult {
         return bulk_preview::preview(&ctx, batch).await;
     }
 
-    let decision = prepare_decision(&ctx, word, number).await?;
     if word == "refuse" {
         let page = Page::new("approvals", title).button(Button::new(&to, ctx.t("back")));
         return preview::execute(&ctx, decision, &to, page).await;

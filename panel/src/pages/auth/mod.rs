@@ -8,5 +8,6 @@ pub mod known_credentials;
 pub mod my_account;
 pub mod my_credentials;
 mod outdated_requests;
+pub mod request_alerts;
 pub mod roles;
 pub mod users;

@@ -209,6 +209,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         add_forms(&ctx, &mut object, &user, &found)?;
     }
 
+    object.waiting_requests(ObjectKind::User, &user.name)?;
     let history = History::load(&ctx, ObjectKind::User, &user.name)?;
     let mut main: Vec<Block> =
         invitation_card(&ctx, &user.name).await?.map(Block::Card).into_iter().collect();

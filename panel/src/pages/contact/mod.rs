@@ -369,6 +369,7 @@ async fn page(
         object.delete_form(ctx.t("act-delete"), ctx.t("contact-delete-hint"));
     }
 
+    object.waiting_requests(ObjectKind::Contact, &contact.handle)?;
     let history = History::load(ctx, ObjectKind::Contact, &contact.handle)?;
     object.overview(vec![details.into(), history.recent(ctx, &object)], aside);
     history.add_tab_with_as_of(ctx, &mut object);

@@ -83,6 +83,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     super::expiry_exemption::add_to(&ctx, &mut object, &found);
     verification::cases::add_domain_form(&ctx, &mut object, name, domain, &tld.policy);
 
+    object.waiting_requests(ObjectKind::Domain, name.as_str())?;
     let history = History::load(&ctx, ObjectKind::Domain, name.as_str())?;
     let contacts = contacts_card(&ctx, &info)?;
     let verified = verification::cases::domain_card(&ctx, name, domain, &tld.policy)?;

@@ -176,6 +176,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         let found = ctx.blocking(move |ctx| Ok(DomainsAtRisk::find(&ctx.view, &handle)?)).await?;
         overview.splice(..0, at_risk::cards(&ctx, &found));
     }
+    object.waiting_requests(ObjectKind::Registrar, &registrar.handle)?;
     let history = History::load(&ctx, ObjectKind::Registrar, &registrar.handle)?;
     let main = sessions.into_iter().map(Block::Card).chain([history.recent(&ctx, &object)]).collect();
     overview.push(Block::Columns("aside", main, vec![profile_card(&ctx, &registrar.profile).plain().into()]));

@@ -114,6 +114,7 @@ fn header(ctx: &RequestContext, name: &DomainName, tld: &Tld) -> Result<Page, Pa
 pub async fn show(ctx: RequestContext) -> PageResult {
     let (name, tld) = find(&ctx)?;
     let mut object = ObjectPage::new(&ctx, header(&ctx, &name, &tld)?, path(&name));
+    object.waiting_requests(ObjectKind::Tld, name.as_str())?;
     let delete = DeleteTld { name: name.to_string(), reason: String::new() };
     if ctx.is_staff() && preview::would_succeed(&ctx, delete).await {
         object.delete_form(ctx.t("tld-delete"), ctx.t("tld-delete-text"));

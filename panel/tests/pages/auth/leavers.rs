@@ -18,7 +18,10 @@ async fn a_leaver_can_stop_neither_suspension_nor_removal() {
     confirm(&harness, STAFF, &harness.post(STAFF, "/people/leaver/remove", &REASON).await).await;
     assert_has(&harness.get(STAFF, "/approvals/1").await, &["value=\"refuse\""]);
     assert!(!harness.get("leaver", "/approvals/1").await.text.contains("value=\"refuse\""));
-    assert_has(&harness.post("leaver", "/approvals/1", &[("say", "refuse")]).await, &["your own access"]);
+    assert_has(
+        &harness.post("leaver", "/approvals/1", &[("say", "refuse"), ("reason", "no")]).await,
+        &["your own access"],
+    );
 
     assert!(!harness.get(STAFF, "/people/administrator").await.text.contains("form=suspend"));
     assert_has(&harness.get(STAFF, "/people/leaver").await, &["form=suspend"]);

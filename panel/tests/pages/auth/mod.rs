@@ -1,5 +1,6 @@
 //! Signing in, permissions and four-eyes approval.
 
+mod approval_feedback;
 mod approvals;
 mod authorization;
 mod joint_approvals;

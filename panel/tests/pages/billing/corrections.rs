@@ -87,7 +87,7 @@ async fn a_correction_that_another_has_outdated_still_names_its_recipient() {
     harness.operate(Command::ApprovalGrant(ApprovalGrant::new(2)));
     assert_has(&harness.get("administrator", "/approvals/1").await, &["Alpha Holding"]);
 
-    harness.post("administrator", "/approvals/1", &[("say", "refuse")]).await;
+    harness.post("administrator", "/approvals/1", &[("say", "refuse"), ("reason", "outdated")]).await;
     assert_has(&harness.get("administrator", "/approvals/1").await, &["name = Alpha Holding"]);
 }
 

@@ -2,10 +2,15 @@
 
 use super::{
     Approval, ApprovalDecision, CommandTitle, access_reduction, by_number, change_fingerprint::fingerprint,
-    not_found, title::TITLE_BYTES_MAX, unrelated_changes,
+    not_found, rejected_since, title::TITLE_BYTES_MAX, unrelated_changes,
 };
 use crate::{
-    NameBinding, RecordVersion, auth, billing,
+    Feature, HOUR_MS, NameBinding, RecordVersion,
+    auth::{
+        self,
+        sign_in::{self, UserMail},
+    },
+    billing,
     crypto::keys,
     engine::{
         command::Command,
@@ -126,9 +131,31 @@ impl Rule for ApprovalReject {
             return Err(Refusal::OwnRemoval { number: self.number }.into());
         }
 
+        if Feature::RejectionsMailed.is_on(&*ctx)? && !old.is_by(ctx.by) {
+            mail_author(ctx, self.number, &old)?;
+        }
         decide(ctx, self.number, &old, false, &self.summary, self.title.as_ref())?;
         Ok(Reply::Ok)
     }
+}
+
+/// The requests of a bulk action are rejected one by one, and one mail is enough for them.
+fn mail_author(ctx: &mut RuleContext<'_>, number: u64, request: &Approval) -> Result<(), RuleError> {
+    let Some(author) = request.author.user_name() else { return Ok(()) };
+    // An actor includes the reason, so a rejection for another reason gets its own mail.
+    let is_same_batch = |other: &Approval| {
+        other.author == request.author
+            && other.command_name == request.command_name
+            && other.rejection().is_some_and(|rejection| rejection.by == *ctx.by)
+    };
+    let recent = rejected_since(&*ctx, ctx.at.plus_ms(-HOUR_MS))?;
+    if recent.iter().any(|(_, other)| is_same_batch(other)) {
+        return Ok(());
+    }
+
+    let row = sign_in::load(&*ctx, author)?;
+    sign_in::notify(ctx, author, &row, UserMail::RequestRejected { number });
+    Ok(())
 }
 
 /// A pending approval that the actor may decide on, because they may issue its command themselves.

@@ -112,6 +112,16 @@ impl Approval {
         self.decision.is_none() && at < self.until
     }
 
+    /// Whether this user has made the request.
+    pub fn is_by(&self, user: &Actor) -> bool {
+        user.user_name().is_some() && user.user_name() == self.author.user_name()
+    }
+
+    /// The decision, if somebody has rejected it. Its author only withdraws it.
+    pub fn rejection(&self) -> Option<&ApprovalDecision> {
+        self.decision.as_ref().filter(|decision| !decision.is_approved && !self.is_by(&decision.by))
+    }
+
     /// Whether a staff member can grant it: it is another user's, and they may issue its command themselves.
     pub fn awaits(&self, db: &impl Read, user: &super::User, at: Timestamp) -> Result<bool, StorageError> {
         let is_colleague = user.registrar.is_none()
@@ -156,6 +166,22 @@ pub fn pending(db: &impl Read, at: Timestamp) -> Result<Vec<(u64, Approval)>, St
             break;
         }
         if approval.is_pending(at) {
+            all.push((number, approval));
+        }
+    }
+    Ok(all)
+}
+
+/// The requests that were rejected after an instant, newest first.
+pub fn rejected_since(db: &impl Read, since: Timestamp) -> Result<Vec<(u64, Approval)>, StorageError> {
+    let mut all = Vec::new();
+    for item in db.range_rev(&APPROVAL, ..) {
+        let (number, approval) = item?;
+        // nobody decides on an expired request, and earlier ones have expired, too
+        if approval.until <= since {
+            break;
+        }
+        if approval.rejection().is_some_and(|rejection| rejection.at > since) {
             all.push((number, approval));
         }
     }

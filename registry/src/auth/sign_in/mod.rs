@@ -112,6 +112,10 @@ pub enum UserMail {
     },
     /// Somebody has the password, and has entered too many wrong codes.
     CodesRefused,
+    /// A colleague has rejected the user's request for approval.
+    RequestRejected {
+        number: u64,
+    },
 }
 
 pub fn load(db: &impl Read, user: &str) -> Result<SignIn, StorageError> {

@@ -473,3 +473,33 @@ fn wrong_codes_in_a_row_stop_codes_until_the_password_changes() {
         fixture.done(&staff("ada"), sign_in());
     }
 }
+
+#[test]
+fn an_author_gets_one_mail_for_each_reason_of_rejection() {
+    use crate::auth::users;
+    use registry::{engine::event::Event, mail::MailNoticeKind, view::paged_lists::journal_rows};
+
+    let fixture = with_ada(Role::Administrator);
+    fixture.operate(users::add("bob", Role::Administrator));
+    for name in ["a.example", "b.example", "c.example", "d.example"] {
+        fixture.done(&ALPHA, create(domain(name)));
+        users::request_as_ada(&fixture, crate::refusals::domain_lifecycle::delete(name));
+    }
+    let bob = users::staff("bob");
+    fixture.done(&users::staff("ada"), users::reject(1));
+    fixture.done(&bob, users::reject(2));
+    fixture.done(&bob, users::reject(3));
+    fixture.done(&bob.with_reason("still in use"), users::reject(4));
+
+    let view = fixture.view();
+    let mut mailed = Vec::new();
+    for event in journal_rows(&view, None, true).flat_map(|row| row.unwrap().1.events) {
+        if let Event::Mail(mail) = event
+            && let MailNoticeKind::User(auth::sign_in::UserMail::RequestRejected { number }) =
+                mail.notices[0].kind
+        {
+            mailed.push(number);
+        }
+    }
+    assert_eq!(mailed, [2, 4]);
+}

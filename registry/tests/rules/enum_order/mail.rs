@@ -19,6 +19,7 @@ pinned! { user_mails UserMail {
     Inbox = UserMail::Inbox { day: 1 },
     Approval = UserMail::Approval { number: 1 },
     CodesRefused,
+    RequestRejected = UserMail::RequestRejected { number: 1 },
 } }
 
 pinned! { recipients MailRecipient {
