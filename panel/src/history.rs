@@ -6,19 +6,20 @@ use crate::{
     forms::sealed_field,
     layout::object_page::ObjectPage,
     page_error::PageError,
-    pages::{audit, registrar},
+    pages::{audit, cases, registrar},
     refusal_messages::capitalize,
     request_context::RequestContext,
     server::percent_encode,
     stored_texts,
 };
 use registry::{
-    Actor, CommandKind, ObjectKind, TaskName,
+    Actor, CommandKind, ObjectKind, Outcome, Reply, TaskName,
     audit::history::{self, Author, ChangeKind, FieldChange, HistoryEntry, HistoryPage},
     domain::TransferStatus,
     engine::{event::Event, journal::JournalRow, record_with_history::FieldValue},
     types::epp_status::Status,
     verification::CaseTransition,
+    view::paged_lists,
 };
 
 /// Entries on a page of the History tab, and on the overview.
@@ -100,8 +101,37 @@ pub fn row_label(ctx: &RequestContext, row: &JournalRow) -> String {
     }
 }
 
+/// A lock contact has no account, so the journal has the registry itself as the author of the answer.
+pub fn is_by_lock_contact(command: Option<CommandKind>, is_by_system: bool) -> bool {
+    is_by_system && command == Some(CommandKind::RegistryLockAct)
+}
+
+/// `Case 7: Phishing, REF-12`, for a change that a case has made, if the user may see that case.
+fn case_label(ctx: &RequestContext, entry: &HistoryEntry) -> Option<String> {
+    let number = match entry.command_kind()? {
+        CommandKind::DomainCaseAct | CommandKind::DomainCasesClose => {
+            stored_texts::case_number(&entry.object)?
+        }
+        CommandKind::DomainCaseOpen => match paged_lists::journal_row(&ctx.view, entry.row).ok()??.outcome {
+            Outcome::Done(Reply::CaseOpened { number }) => number,
+            _ => return None,
+        },
+        _ => return None,
+    };
+    let case = registry::cases::by_number(&ctx.view, number).ok()??;
+    cases::visible_domain(ctx, &case)?;
+
+    let label =
+        format!("{}: {}", cases::title(ctx, number), cases::label(ctx, "category", case.category.as_str()));
+    let has_reference = ctx.is_staff() && !case.reference.is_empty();
+    Some(if has_reference { format!("{label}, {}", case.reference) } else { label })
+}
+
 fn item(ctx: &RequestContext, entry: &HistoryEntry, is_detailed: bool) -> TimelineItem {
     let author = match &entry.by {
+        by if is_by_lock_contact(entry.command_kind(), *by == Author::System) => {
+            ctx.t("registry-lock-contact")
+        }
         Author::System => ctx.t("list-actor-system"),
         Author::Registrar(handle) => format!("{} · EPP", registrar::name_of(ctx, handle)),
         Author::OtherRegistrar(handle) => registrar::name_of(ctx, handle),
@@ -111,6 +141,7 @@ fn item(ctx: &RequestContext, entry: &HistoryEntry, is_detailed: bool) -> Timeli
     if let Some(approver) = &entry.approver {
         details.push(ctx.t_args("history-approved-by", &[("name", author_label(ctx, approver).into())]));
     }
+    details.extend(case_label(ctx, entry));
     if !entry.reason.is_empty() {
         details.push(ctx.t_args("reason-was", &[("reason", entry.reason.as_str().into())]));
     }

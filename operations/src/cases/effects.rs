@@ -1,11 +1,11 @@
 //! What a command about a case or a registry lock does, for its author and its approver.
 
-use super::{ShrinkStop, measure_of, open_document, shrink_stops};
+use super::{ShrinkStop, defang_text, measure_of, open_document, shrink_stops};
 use crate::{ApiError, Context};
 use registry::{
     Command, DomainName, Timestamp,
     auth::Permission,
-    cases::{CaseAction, CaseAudience, CaseOutcome, Category, Measure},
+    cases::{self, CaseAction, CaseAudience, CaseOutcome, Category, Evidence, Measure},
     crypto::document::{self, Document, Person},
     registry_lock,
     registry_lock::{LockAction, LockChange, NewLockChange, RegistryLockAct},
@@ -25,6 +25,14 @@ pub enum CaseEffect {
         measure: Measure,
         names: Vec<String>,
     },
+    /// The case in which a measure is taken.
+    InCase {
+        number: u64,
+        category: Category,
+        reference: String,
+    },
+    /// What the author has written with a measure, defanged.
+    Grounds(String),
     Shrink {
         stop: ShrinkStop,
         is_approved: bool,
@@ -99,6 +107,7 @@ pub(crate) fn case_effects(
         let names = if all.is_empty() { names.iter().map(ToString::to_string).collect() } else { Vec::new() };
         let is_approved = order.approves_shrink;
         all.push(CaseEffect::Measure { measure: order.measure, names });
+        all.extend(grounds(context, view, command)?);
         let stops = shrink_stops(view, command, Timestamp(view.header().state_time))?;
         all.extend(stops.into_iter().map(|stop| CaseEffect::Shrink { stop, is_approved }));
     }
@@ -110,6 +119,34 @@ pub(crate) fn case_effects(
         _ => CaseAudience::default(),
     };
     all.extend((audience != CaseAudience::default()).then_some(CaseEffect::Notify(audience)));
+    Ok(all)
+}
+
+/// Why a measure is taken. Its command has no reason but its case and its text.
+fn grounds(context: &Context, view: &View, command: &Command) -> Result<Vec<CaseEffect>, ApiError> {
+    let mut all = Vec::new();
+    let document = match command {
+        Command::DomainCaseOpen(open) => open.evidence.as_ref(),
+        Command::DomainCaseAct(act) => {
+            if let Some(case) = cases::by_number(view, act.number)? {
+                let reference = case.reference.into();
+                all.push(CaseEffect::InCase { number: act.number, category: case.category, reference });
+            }
+            act.note.as_ref()
+        }
+        _ => None,
+    };
+
+    if let Some(document) = document
+        && context.ensure_permission(view, Permission::DomainHold).is_ok()
+    {
+        let services = context.services();
+        let evidence = document.open::<Evidence>(services.keys.for_repository(&services.repository))?;
+        if !evidence.text.is_empty() {
+            context.note_view(format!("text of a measure for {}", command.object()));
+            all.push(CaseEffect::Grounds(defang_text(&evidence.text)));
+        }
+    }
     Ok(all)
 }
 
@@ -187,6 +224,10 @@ impl Display for CaseEffect {
                 let names = if names.is_empty() { "its domains".into() } else { names.join(", ") };
                 write!(f, "take the measure {}{details} for {names}", measure.kind())
             }
+            CaseEffect::InCase { number, category, reference } => {
+                write!(f, "act in case {number} ({})", format!("{category} {reference}").trim_end())
+            }
+            CaseEffect::Grounds(text) => write!(f, "record the text {text:?}"),
             CaseEffect::Shrink { stop: ShrinkStop { zone, removed, allowed }, is_approved } => {
                 let then = if *is_approved { "approve that" } else { "wait for `zone approve`" };
                 write!(

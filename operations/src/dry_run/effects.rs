@@ -120,7 +120,9 @@ impl Effect {
             self,
             Effect::RequesterContact { .. }
                 | Effect::UserEmail { .. }
-                | Effect::Case(CaseEffect::LockContacts { .. } | CaseEffect::EraseFile { .. })
+                | Effect::Case(
+                    CaseEffect::LockContacts { .. } | CaseEffect::EraseFile { .. } | CaseEffect::Grounds(_)
+                )
         )
     }
 }

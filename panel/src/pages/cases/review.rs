@@ -97,6 +97,12 @@ pub fn effect_rows(ctx: &RequestContext, effect: CaseEffect) -> Vec<(&'static st
             ("abuse-details", measure_details(&measure).join(", ")),
             ("abuse-domains", name_list(ctx, &names)),
         ],
+        CaseEffect::InCase { number, category, reference } => vec![
+            ("abuse-case-column", number.to_string()),
+            ("abuse-category", label(ctx, "category", category.as_str())),
+            ("abuse-reference", reference),
+        ],
+        CaseEffect::Grounds(text) => vec![("reason", text)],
         CaseEffect::Shrink { stop, is_approved } => {
             let id = if is_approved { "abuse-shrink-approved" } else { "abuse-shrink-waits" };
             vec![("abuse-shrink-check", shrink_text(ctx, id, &stop))]

@@ -52,6 +52,26 @@ async fn the_form_refuses_bad_input_and_floods() {
 }
 
 #[tokio::test]
+async fn a_measure_names_its_case_in_the_history_and_for_its_approver() {
+    let harness = Harness::new();
+    let staff = user_with_role(Role::Abuse, None);
+    report(&harness, &[]).await;
+    confirm(&harness, &staff, "/cases/1/act", &[("do", "hold"), ("names", "alpha-name.test")]).await;
+    for user in [staff.as_str(), "alpha-owner"] {
+        assert_has(&harness.get(user, "/domains/alpha-name.test?tab=history").await, &["Case 1: Spam"]);
+    }
+
+    let fields = [("do", "delete"), ("names", "alpha-name.test"), ("text", "Third report this week")];
+    confirm(&harness, &staff, "/cases/1/act", &fields).await;
+    assert_has(&harness.get("administrator", "/approvals/1").await, &["Spam", "Third report this week"]);
+    assert_has(&harness.get(&staff, "/domains/alpha-name.test").await, &["href=\"/approvals/1\""]);
+
+    // No erasure reaches the summary of a decision.
+    harness.post(&staff, "/approvals/1", &[("say", "refuse")]).await;
+    assert_lacks(&harness.get("administrator", "/approvals/1").await, &["Third report"]);
+}
+
+#[tokio::test]
 async fn a_registrar_sees_only_its_own_part_of_a_case() {
     let harness = Harness::new();
     let staff = user_with_role(Role::Abuse, None);
@@ -155,6 +175,7 @@ async fn the_approver_is_warned_if_a_lock_is_newer_than_the_request_to_end_it() 
     };
 
     lock().await;
+    assert_has(&harness.get("support", "/domains/alpha-name.test?tab=history").await, &["Lock contact ·"]);
     let author = harness.user("administrator").actor("a thief's lock");
     harness.run_ok(&author, operations::approval_request(act(LockAction::End)));
     assert_eq!(warnings().await, [false; 2]);
