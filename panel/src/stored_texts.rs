@@ -4,13 +4,16 @@
 use crate::{
     field_changes::field_label,
     i18n::{Texts, group_digits},
-    pages::tld::policy_keys,
+    pages::{registrar, tld::policy_keys},
     request_context::RequestContext,
+    review::command_title,
 };
 use registry::{
-    CommandKind, Timestamp,
+    CommandKind, RegistrarId, TaskName, Timestamp,
     auth::approval::Approval,
     billing::{PricedCommand, STANDARD},
+    engine::journal::JournalRow,
+    registrar::handle_of,
     tld::KEYS,
 };
 
@@ -28,6 +31,27 @@ pub fn suspender(stored: &str) -> &str {
 pub fn without_noun(object: &str) -> &str {
     let nouns = ["case ", "node ", "requester ", "bank transaction "];
     nouns.iter().find_map(|noun| object.strip_prefix(noun)).unwrap_or(object)
+}
+
+/// The object of a row in a reader's words, if it has a command's stored name or a registrar's number.
+pub fn reworded_object(ctx: &RequestContext, row: &JournalRow) -> Option<String> {
+    // `book alpha`
+    if row.command_kind() == Some(CommandKind::ApprovalRequest) {
+        let (command, object) = row.object.split_once(' ')?;
+        let title = command_title::by_kind(ctx, CommandKind::from_name(command)?, object);
+        return title.or_else(|| Some(format!("{}: {object}", crate::history::command_label(ctx, command))));
+    }
+
+    // `2026-01 EUR of registrar 14`. Other objects can be text that a user typed.
+    let has_number = row.command_kind() == Some(CommandKind::MonthClose)
+        || matches!(
+            row.task_name(),
+            Some(TaskName::AddGraceLimit | TaskName::Distrust | TaskName::Postponed)
+        );
+    let (before, rest) = row.object.split_once("registrar ").filter(|_| has_number)?;
+    let (number, after) = rest.split_at(rest.find(' ').unwrap_or(rest.len()));
+    let handle = handle_of(&ctx.view, number.parse::<RegistrarId>().ok()?).ok()?;
+    Some(format!("{before}{}{after}", registrar::name_of(ctx, &handle)))
 }
 
 pub fn case_number(object: &str) -> Option<u64> {

@@ -22,6 +22,7 @@ field-authinfo = Auth-Code
 field-ds-records = DNSSEC
 journal-lede = Dauerhaftes Protokoll aller Änderungen und abgelehnten Anfragen.
 journal-filter = Einträge filtern
+journal-approver = Genehmigt von
 journal-filter-hint = Geben Sie eine Domain, einen Benutzer oder eine Transaktions-ID ein.
 journal-none = Keine passenden Einträge.
 journal-unreadable = „{ $text }“ ist nicht lesbar. Schreiben Sie eine Zeit als 2027-03-01 12:00 (UTC) und eine Massenaktion als ihre Nummer.

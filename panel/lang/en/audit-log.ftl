@@ -22,6 +22,7 @@ field-authinfo = authorization code
 field-ds-records = DNSSEC
 journal-lede = A permanent record of every change and every refused request.
 journal-filter = Filter entries
+journal-approver = Approved by
 journal-filter-hint = Enter a domain, a user or a transaction ID.
 journal-none = No matching entries.
 journal-unreadable = “{ $text }” can't be read. Write a time as 2027-03-01 12:00 (UTC), and a bulk action as its number.

@@ -22,6 +22,7 @@ field-authinfo = code d’autorisation
 field-ds-records = DNSSEC
 journal-lede = Historique permanent de toutes les modifications et demandes refusées.
 journal-filter = Filtrer les entrées
+journal-approver = Approuvé par
 journal-filter-hint = Saisissez un domaine, un utilisateur ou un ID de transaction.
 journal-none = Aucune entrée correspondante.
 journal-unreadable = Impossible de lire « { $text } ». Écrivez une date sous la forme 2027-03-01 12:00 (UTC), et une action groupée par son numéro.

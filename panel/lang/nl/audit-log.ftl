@@ -22,6 +22,7 @@ field-authinfo = verhuiscode
 field-ds-records = DNSSEC
 journal-lede = Een blijvend overzicht van elke wijziging en elk geweigerd verzoek.
 journal-filter = Regels filteren
+journal-approver = Goedgekeurd door
 journal-filter-hint = Voer een domein, gebruiker of transactie-ID in.
 journal-none = Geen regels gevonden.
 journal-unreadable = ‘{ $text }’ is niet leesbaar. Schrijf een tijdstip als 2027-03-01 12:00 (UTC), en een bulkactie als haar nummer.

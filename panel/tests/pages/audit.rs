@@ -251,3 +251,29 @@ async fn a_registrar_does_not_learn_who_of_staff_suspended_its_user() {
     assert_has(&harness.get("administrator", "/people/alpha-engineer").await, &["Suspended by"]);
     assert_lacks(&harness.get("alpha-owner", "/people/alpha-engineer").await, &["Suspended by"]);
 }
+
+#[tokio::test]
+async fn the_audit_log_finds_a_suspension_by_its_registrar_its_words_and_its_approver() {
+    let harness = Harness::new();
+    harness.operate(crate::harness::add_user("second", registry::auth::Role::Administrator, None));
+    harness.log_in("second", 10);
+    let review = harness.post("administrator", "/registrars/beta/suspend", &[("reason", "unpaid")]).await;
+    confirm(&harness, "administrator", &review).await;
+    confirm(&harness, "second", &harness.get("second", "/approvals/1").await).await;
+
+    for query in ["registrar=beta", "registrar=beta&sort=time", "q=Suspended", "q=unpaid", "q=second+beta"] {
+        let page = harness.get("auditor", &format!("/journal?{query}")).await;
+        assert_eq!(page.text.matches("Registrar suspended").count(), 1, "{query}: {}", page.text);
+        assert_has(&page, &["Approved by", "approved by second"]);
+    }
+    for query in ["registrar=alpha", "registrar=beta&user=finance"] {
+        assert_lacks(&harness.get("auditor", &format!("/journal?{query}")).await, &["Registrar suspended"]);
+    }
+    assert_lacks(&harness.get("auditor", "/journal").await, &["registrar_suspend"]);
+    let csv = harness.get("auditor", "/journal?registrar=beta&as=csv").await;
+    assert!(
+        csv.text.lines().any(|line| line.contains("unpaid") && line.ends_with(",second")),
+        "{}",
+        csv.text
+    );
+}

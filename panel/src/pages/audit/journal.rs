@@ -1,5 +1,6 @@
 //! The audit log: who did what, newest first. Registrars see their own commands.
 
+use super::registrar_filter::AuditRows;
 use crate::{
     components::{Button, Card, Cell, Column, Inline, Line, List, Page, Severity, Table},
     csv_export, history,
@@ -82,12 +83,27 @@ pub(crate) fn key_text(key: JournalKey) -> String {
     format!("{}.{}", key.0, key.1)
 }
 
-fn filter(ctx: &RequestContext, query: &ListQuery) -> impl Fn(&JournalRow) -> bool + use<> {
+/// Whether a row has a word of the search: as it is stored, or as the list shows it. `typed` is in lower case.
+fn has_word(ctx: &RequestContext, row: &JournalRow, typed: &str) -> bool {
+    let stored = if typed.is_ascii() { typed.to_owned() } else { idn::pasted_name(typed).to_lowercase() };
+    let word = stored.as_str();
+    let shows = |text: &str| text.to_lowercase().contains(typed);
+    let approver = row.approver.as_ref().filter(|_| ctx.is_staff());
+
+    row.object.to_lowercase().contains(word)
+        || row.command.contains(word)
+        || row.by.user_name() == Some(word)
+        || approver.and_then(Actor::user_name) == Some(word)
+        || matches!(&row.by, Actor::Token { name, .. } if name.to_lowercase().contains(word))
+        || row.svtrid.to_string().eq_ignore_ascii_case(word)
+        || shows(row.by.reason())
+        || shows(&history::row_label(ctx, row))
+        || stored_texts::reworded_object(ctx, row).is_some_and(|object| shows(&object))
+}
+
+fn filter<'c>(ctx: &'c RequestContext, query: &ListQuery) -> impl Fn(&JournalRow) -> bool + use<'c> {
     let own = ctx.registrar();
-    let stored_form = |word: &str| {
-        if word.is_ascii() { word.to_lowercase() } else { idn::pasted_name(word).to_lowercase() }
-    };
-    let words: Vec<String> = query.get("q").split_whitespace().map(stored_form).collect();
+    let words: Vec<String> = query.get("q").split_whitespace().map(str::to_lowercase).collect();
     let kind = query.get("kind").to_owned();
     let actor = query.params.non_empty("actor");
     move |row| {
@@ -107,17 +123,10 @@ fn filter(ctx: &RequestContext, query: &ListQuery) -> impl Fn(&JournalRow) -> bo
             Actor::Token { .. } => "api",
             Actor::System => "system",
         };
-        let has_word = |word: &String| {
-            row.object.to_lowercase().contains(word)
-                || row.command.contains(word.as_str())
-                || row.by.user_name() == Some(word.as_str())
-                || matches!(&row.by, Actor::Token { name, .. } if name.to_lowercase().contains(word.as_str()))
-                || row.svtrid.to_string().eq_ignore_ascii_case(word)
-        };
         own.is_none_or(|own| row.by.registrar() == Some(own))
             && is_of_kind
             && actor.as_ref().is_none_or(|actor| actor == by)
-            && words.iter().all(has_word)
+            && words.iter().all(|word| has_word(ctx, row, word))
     }
 }
 
@@ -131,16 +140,18 @@ fn outcome_text(ctx: &RequestContext, outcome: &Outcome) -> String {
 
 /// Sends all matching rows.
 async fn export(ctx: RequestContext, query: ListQuery) -> PageResult {
-    let head = &["entry", "time", "who", "reason", "command", "object", "outcome", "svtrid"];
+    let head = &["entry", "time", "who", "reason", "command", "object", "outcome", "svtrid", "approver"];
     let description = query.describe();
-    let selected = selection(&ctx, &query.params)?.resolve(&ctx.view)?;
+    let changes = selection(&ctx, &query.params)?.resolve(&ctx.view)?;
     csv_export::stream(ctx, "journal", &description, head, move |ctx, rows| {
+        let selected = AuditRows::new(ctx, changes)?;
         let is_match = filter(ctx, &query);
-        for found in selected.rows(&ctx.view, None, query.get("sort") == "time")? {
+        for found in selected.candidates(&ctx.view, None, query.get("sort") == "time")? {
             let (key, row) = found?;
-            if !is_match(&row) || !selected.selects_row(key, &row) {
+            if !is_match(&row) || !selected.selects(key, &row) {
                 continue;
             }
+            let approver = approver_label(ctx, &row)?;
             let cells = [
                 key_text(key),
                 row.at.to_string(),
@@ -150,6 +161,7 @@ async fn export(ctx: RequestContext, query: ListQuery) -> PageResult {
                 row.object.into(),
                 outcome_text(ctx, &row.outcome),
                 row.svtrid.to_string(),
+                approver,
             ];
             if !rows.add(cells.map(Into::into).to_vec()) {
                 break;
@@ -200,20 +212,21 @@ fn object_changes(ctx: &RequestContext, query: &ListQuery) -> Result<BTreeSet<Jo
 fn entries(ctx: &RequestContext, query: &ListQuery) -> Result<(List, Option<Card>), PageError> {
     let is_match = filter(ctx, query);
     let from = query.from.as_deref().and_then(parse_key);
-    let selected = selection(ctx, &query.params)?.resolve(&ctx.view)?;
-    let is_wanted = |key: JournalKey, row: &JournalRow| is_match(row) && selected.selects_row(key, row);
-    let rows = selected.rows(&ctx.view, from, query.get("sort") == "time")?;
+    let selected = AuditRows::new(ctx, selection(ctx, &query.params)?.resolve(&ctx.view)?)?;
+    let is_wanted = |key: JournalKey, row: &JournalRow| is_match(row) && selected.selects(key, row);
+    let rows = selected.candidates(&ctx.view, from, query.get("sort") == "time")?;
     let found =
         query.scan(rows, SCANNED_MAX, |(key, row)| is_wanted(*key, row), |(key, _)| key_text(*key))?;
 
     let columns = |time: Column| {
-        vec![
+        let mut all = vec![
             Column::key(ctx.t("what")),
             Column::new(ctx.t("list-subject")).secondary(),
             Column::new(ctx.t("who")).secondary(),
-            time,
-            Column::number(ctx.t("log-entry")).tertiary(),
-        ]
+        ];
+        all.extend(ctx.is_staff().then(|| Column::new(ctx.t("journal-approver")).secondary()));
+        all.extend([time, Column::number(ctx.t("log-entry")).tertiary()]);
+        all
     };
     let time = Column::number(ctx.t("time")).sortable(query, "time", "-time");
     let mut table = Table::new(ctx.t("menu-journal"), columns(time));
@@ -293,10 +306,20 @@ fn hides_object(row: &JournalRow) -> bool {
         || row.task_name() == Some(TaskName::MailDelayed)
 }
 
+/// Empty unless a second user has approved the change.
+fn approver_label(ctx: &RequestContext, row: &JournalRow) -> Result<String, PageError> {
+    row.approver.as_ref().map_or(Ok(String::new()), |approver| history::actor_label(ctx, approver))
+}
+
 fn cells(ctx: &RequestContext, key: JournalKey, row: &JournalRow) -> Result<Vec<Cell>, PageError> {
     let reason = row.by.reason().to_owned();
-    let by = history::actor_label(ctx, &row.by)?;
-    let object = match &*row.object {
+    let by = if history::is_by_lock_contact(row.command_kind(), row.by == Actor::System) {
+        ctx.t("registry-lock-contact")
+    } else {
+        history::actor_label(ctx, &row.by)?
+    };
+    let reworded = stored_texts::reworded_object(ctx, row);
+    let object = match reworded.as_deref().unwrap_or(&row.object) {
         _ if hides_object(row) => None,
         name if name.contains('.') && !name.contains([' ', ':']) && name == name.to_lowercase() => {
             Some(domain_link(ctx, name, row)?)
@@ -310,11 +333,19 @@ fn cells(ctx: &RequestContext, key: JournalKey, row: &JournalRow) -> Result<Vec<
         .and(is_refused.then(|| Inline::Muted(outcome_text(ctx, &row.outcome))))
         .and((!reason.is_empty()).then_some(Inline::Muted(reason)))
         .and(row.bulk.map(|number| Inline::link(format!("/journal?bulk={number}"), ctx.t("journal-bulk"))));
-    Ok(vec![
-        Cell::from(what).sub(Line::from(object.clone()).and(by.as_str())),
+    let approver = approver_label(ctx, row)?;
+    let approved = (!approver.is_empty())
+        .then(|| ctx.t_args("history-approved-by", &[("name", approver.as_str().into())]));
+
+    let mut cells = vec![
+        Cell::from(what).sub(Line::from(object.clone()).and(by.as_str()).and(approved)),
         object.into(),
         by.into(),
-        ctx.texts.date_time(row.at).into(),
-        Inline::Muted(key_text(key)).into(),
-    ])
+    ];
+    if ctx.is_staff() {
+        cells.push(approver.into());
+    }
+    cells.push(ctx.texts.date_time(row.at).into());
+    cells.push(Inline::Muted(key_text(key)).into());
+    Ok(cells)
 }

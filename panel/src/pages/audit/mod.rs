@@ -5,3 +5,4 @@
 pub mod history;
 pub mod journal;
 pub mod mass_changes;
+mod registrar_filter;
