@@ -46,7 +46,6 @@ mod partitioned_edge;
 mod process;
 mod public_settings;
 mod quarantine;
-mod random;
 mod registry_clock;
 mod self_repair;
 mod servers;

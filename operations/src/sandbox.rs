@@ -1,9 +1,7 @@
 //! The sandbox's accreditation checklists, and its one command that needs keys.
 
 use crate::{
-    ApiError, Context, DateTime, Mutation, Prepared, Query,
-    auth::password_hasher::{no_keys, random},
-    context::scan,
+    ApiError, Context, DateTime, Mutation, Prepared, Query, auth::password_hasher::no_keys, context::scan,
 };
 use clap::Args;
 use registry::{
@@ -94,7 +92,7 @@ pub struct OfferDomain {
 impl Mutation for OfferDomain {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
         let repository = repository::load(&context.view().await?)?;
-        let offer = SandboxOffer::new(&context.services().keys, &repository, self.name, random()?);
+        let offer = SandboxOffer::new(&context.services().keys, &repository, self.name, random::bytes());
         Ok(Prepared::new(Command::SandboxOffer(Box::new(offer.map_err(|_| no_keys())?))))
     }
 }

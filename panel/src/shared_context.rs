@@ -9,7 +9,6 @@ use crate::{
 use mail::VerificationProvider;
 use operations::Services;
 use registry::view::ViewCache;
-use ring::rand::{RandomlyConstructable, SystemRandom};
 use std::sync::Arc;
 use storage::View;
 
@@ -73,13 +72,6 @@ impl PanelMemory {
 }
 
 impl PanelContext {
-    pub fn random_bytes<const N: usize>(&self) -> [u8; N]
-    where
-        [u8; N]: RandomlyConstructable,
-    {
-        random_bytes()
-    }
-
     /// The name of the repository. Sealed records are bound to it.
     ///
     /// # Errors
@@ -87,13 +79,4 @@ impl PanelContext {
     pub fn repository(&self, view: &View) -> Result<String, PageError> {
         Ok(self.cache.repository(view)?.name.clone())
     }
-}
-
-pub fn random_bytes<const N: usize>() -> [u8; N]
-where
-    [u8; N]: RandomlyConstructable,
-{
-    ring::rand::generate(&SystemRandom::new())
-        .expect("the operating system's random generator does not fail once it works")
-        .expose()
 }

@@ -4,7 +4,7 @@ use super::{assert_none, manifests, source_scanner::root};
 use std::{collections::BTreeSet, fs};
 
 /// Which crates of this workspace each crate may use. `tests`, `fuzz`, `bench` and `node` may use all.
-/// All may use `words` and `durable`.
+/// All may use `words`, `durable`, `decoding` and `random`.
 const MAY_USE: &[(&str, &[&str])] = &[
     ("storage", &[]),
     ("registry", &["storage"]),
@@ -29,6 +29,7 @@ const MAY_USE: &[(&str, &[&str])] = &[
     ("workspace-features", &["namingo-node"]),
     ("bounded-xml", &[]),
     ("decoding", &[]),
+    ("random", &[]),
     ("epp", &["command-log", "net", "registry", "security-log", "storage", "tmch"]),
     (
         "registrar-api",
@@ -141,7 +142,7 @@ fn crates_use_only_what_is_below_them() {
     for &(name, allowed) in MAY_USE {
         let dependencies = manifests.get(name).unwrap_or_else(|| panic!("there is no crate {name}"));
         for (dependency, kind) in dependencies {
-            if ["words", "durable", "decoding"].contains(&dependency.as_str())
+            if ["words", "durable", "decoding", "random"].contains(&dependency.as_str())
                 || is_test_kit(dependency, kind.as_deref())
             {
                 continue;

@@ -183,6 +183,12 @@ fn no_other_crate_builds_an_http_client() {
 }
 
 #[test]
+fn random_values_come_from_one_crate() {
+    let users = rust().iter().filter(|source| source.code().contains("SystemRandom"));
+    assert_eq!(Vec::from_iter(users.map(|source| source.path.as_str())), ["lib/random/src/lib.rs"]);
+}
+
+#[test]
 fn registry_has_no_clock_randomness_hash_map_or_runtime() {
     let mut found = Vec::new();
     for source in rust().iter().filter(|source| source.in_crate("registry/src")) {

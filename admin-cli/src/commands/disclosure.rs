@@ -129,11 +129,11 @@ impl AccountCommand {
         let client = target.client()?;
         match self {
             AccountCommand::Open(mut request) => {
-                request.token = generate()?;
+                request.token = generate();
                 render_token(&request.name, &request.token, client.call(&request).await)
             }
             AccountCommand::Token(mut request) => {
-                request.token = generate()?;
+                request.token = generate();
                 render_token(&request.name, &request.token, client.call(&request).await)
             }
             AccountCommand::Close(request) => CommandOutput::receipt(

@@ -3,7 +3,6 @@
 use crate::output::{generated_secrets::GeneratedSecrets, result::CliError};
 use clap::Args;
 use operations::Secret;
-use ring::rand::{SecureRandom, SystemRandom};
 use rustix::termios::{LocalModes, OptionalActions, Termios, tcgetattr, tcsetattr};
 use std::{
     fs::{File, OpenOptions},
@@ -61,7 +60,7 @@ impl PasswordArgs {
             Some(password) => Ok(supplied(password.clone())),
             None if self.password_stdin => read_line(io::stdin().lock()).map(supplied),
             None if self.password_prompt => prompt_twice().map(supplied),
-            None => Ok(NewPassword { password: generate()?, generated: true }),
+            None => Ok(NewPassword { password: generate(), generated: true }),
         }
     }
 }
@@ -143,19 +142,17 @@ impl Drop for EchoGuard<'_> {
 }
 
 /// A random password or token.
-pub fn generate() -> Result<Secret, CliError> {
-    let random = SystemRandom::new();
+pub fn generate() -> Secret {
     let mut password = String::with_capacity(GENERATED_LENGTH);
     while password.len() < GENERATED_LENGTH {
-        let mut byte = [0; 1];
-        random.fill(&mut byte).map_err(|_| CliError::Failed("the system's random source failed".into()))?;
+        let [byte] = random::bytes::<1>();
         // Accept only values below the largest multiple of the alphabet's length, so that every character is equally
         // likely.
-        if usize::from(byte[0]) < 256 / ALPHABET.len() * ALPHABET.len() {
-            password.push(char::from(ALPHABET[usize::from(byte[0]) % ALPHABET.len()]));
+        if usize::from(byte) < 256 / ALPHABET.len() * ALPHABET.len() {
+            password.push(char::from(ALPHABET[usize::from(byte) % ALPHABET.len()]));
         }
     }
-    Ok(Secret::new(password))
+    Secret::new(password)
 }
 
 #[cfg(test)]
@@ -164,8 +161,8 @@ mod tests {
 
     #[test]
     fn generated_passwords_have_full_length_and_differ() {
-        let a = generate().unwrap();
-        let b = generate().unwrap();
+        let a = generate();
+        let b = generate();
         assert_ne!(a, b);
         assert_eq!(a.expose().len(), GENERATED_LENGTH);
         assert!(a.expose().bytes().all(|c| ALPHABET.contains(&c)));

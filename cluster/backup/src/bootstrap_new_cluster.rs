@@ -28,7 +28,6 @@ use registry::{
         skipped_numbers::{NumberSeries, NumbersSkip},
     },
 };
-use ring::rand::{SecureRandom, SystemRandom};
 use std::{collections::BTreeMap, path::Path, sync::Arc, time::UNIX_EPOCH};
 use storage::{DirDisk, Log, LogOptions, Read, StorageError, Store, View};
 
@@ -185,7 +184,7 @@ impl RestoreTarget {
 
         let (first, address) = staging.first_voter();
         let first = numbers[&first];
-        raft::bootstrap_from_state(&store, &log, first, address.to_string(), random()?)?;
+        raft::bootstrap_from_state(&store, &log, first, address.to_string(), random::u128())?;
 
         // The files are closed first, because `complete` moves their directory.
         drop((store, log));
@@ -238,18 +237,6 @@ fn wall_clock() -> Timestamp {
     Timestamp(i64::try_from(UNIX_EPOCH.elapsed().unwrap_or_default().as_millis()).unwrap_or(i64::MAX))
 }
 
-fn random() -> Result<u128, BackupError> {
-    random_bytes().map(u128::from_le_bytes)
-}
-
-fn random_bytes<const N: usize>() -> Result<[u8; N], BackupError> {
-    let mut bytes = [0; N];
-    SystemRandom::new()
-        .fill(&mut bytes)
-        .map_err(|_| BackupError::state("the system's random source failed"))?;
-    Ok(bytes)
-}
-
 /// Checks that a cluster can start on a state. Returns the offset of its digest.
 ///
 /// # Errors
@@ -273,7 +260,7 @@ struct BootstrapCommands<'a> {
 impl BootstrapCommands<'_> {
     fn new<'a>(store: &'a Store, reason: &str) -> Result<BootstrapCommands<'a>, BackupError> {
         // no node has the number 0
-        let svtrids = SvTridGenerator::new(0, random()? as u64);
+        let svtrids = SvTridGenerator::new(0, random::u64());
         Ok(BootstrapCommands { store, svtrids, by: Actor::operator("restore").with_reason(reason) })
     }
 
@@ -328,7 +315,7 @@ impl BootstrapCommands<'_> {
         }
 
         let epoch = keys::next(&self.store.view())?;
-        let secret = random_bytes()?;
+        let secret = random::bytes();
         let fingerprint = KeyFingerprint(config::fingerprint(&secret));
         secrets.insert(epoch, secret);
         self.execute(Command::KeyPropose(KeyPropose { epoch, fingerprint }))?;
@@ -359,7 +346,7 @@ impl BootstrapCommands<'_> {
     fn repeat(&mut self, change: &LostChange, keys: RepositoryKeys<'_>) -> Result<Repetition, BackupError> {
         let Some(remedy) = &change.repeat else { return Ok(Repetition::NotTried) };
         let by = change.author.map_or_else(|| self.by.clone(), Actor::Registrar);
-        let random = RandomSecret { secret: random_bytes()?, salt: random_bytes()?, nonce: random_bytes()? };
+        let random = RandomSecret { secret: random::bytes(), salt: random::bytes(), nonce: random::bytes() };
         for command in remedy.commands(keys, random).map_err(BackupError::state)? {
             let repetition = self.repeat_command(by.clone(), command)?;
             if repetition != Repetition::Done {

@@ -1,7 +1,7 @@
 //! The jobs that get and renew this node's certificates from the ACME server.
 
 use super::{Certificates, ChallengeExchange, ServerCertificate, acme_file, acme_names};
-use crate::{consensus::RaftNode, fatal_error::FatalError, random::random_u64};
+use crate::{consensus::RaftNode, fatal_error::FatalError};
 use acme::{AcmeError, CertificateFile, Client, RenewalSchedule, Settings, unix_time};
 use config::{CertificateSource, ClusterFile, TlsService, paths};
 use job::{Job, JobRegistry, JobSpec};
@@ -146,7 +146,7 @@ impl Renewal {
             && self.ask_at <= Instant::now()
         {
             let before = schedule.renew_at_s;
-            if let Err(error) = schedule.refresh(&self.client, random_u64()).await {
+            if let Err(error) = schedule.refresh(&self.client, random::u64()).await {
                 tracing::warn!(service, %error, "no renewal information; the time of renewal stays");
             } else if schedule.renew_at_s != before {
                 let at = registry::Timestamp(schedule.renew_at_s.max(0) * 1000);

@@ -1,7 +1,7 @@
 //! The registrars' payments, as they arrive on bank statements.
 
 use super::{Seeder, setup::euros};
-use crate::{jobs::JobError, random::random};
+use crate::jobs::JobError;
 use registry::{
     Actor, Command, Timestamp,
     billing::{self, BankBooking, BankImport, NewBankTransaction},
@@ -19,7 +19,7 @@ pub async fn import(seeder: &Seeder<'_>, at: Timestamp, payments: Vec<Payment>) 
         let booking = BankBooking { day: day_start(day_of(at)), money: euros(cents), reference };
         let keys = seeder.keys().for_repository(&seeder.repository.name);
         let details = format!("{name}\n{text}");
-        let details = sealed_values::seal(keys, &booking.sealed_key(), random(), details.as_bytes())?;
+        let details = sealed_values::seal(keys, &booking.sealed_key(), random::bytes(), details.as_bytes())?;
         let payer = billing::match_payment(&seeder.view(), booking.money.currency, &text)?;
         transactions.push(NewBankTransaction {
             booking,

@@ -1,7 +1,7 @@
 //! Builds the commands that create registrars, users, domains and contacts, for all parts of the demonstration.
 
 use super::Seeder;
-use crate::{jobs::JobError, random::random};
+use crate::jobs::JobError;
 use registry::{
     Command, auth,
     auth::{Role, TOTP_SECRET_LEN, TotpSecret, UserAdd},
@@ -30,8 +30,14 @@ pub fn registrar(
     iana_id: Option<u32>,
 ) -> Result<Command, JobError> {
     let secret = format!("{handle}-secret");
-    let password =
-        password_hash::seal(seeder.keys(), &seeder.repository.name, handle, random(), random(), &secret)?;
+    let password = password_hash::seal(
+        seeder.keys(),
+        &seeder.repository.name,
+        handle,
+        random::bytes(),
+        random::bytes(),
+        &secret,
+    )?;
 
     let profile = RegistrarProfile {
         name,
@@ -72,9 +78,16 @@ pub fn user(
 ) -> Result<Command, JobError> {
     let keys = seeder.keys();
     let repository = &seeder.repository.name;
-    let password =
-        auth::seal_password(keys, repository, name, random(), random(), &format!("{name}-secret"))?;
-    let totp_secret = auth::seal_totp_secret(keys, repository, name, random(), &TotpSecret::new(*totp))?;
+    let password = auth::seal_password(
+        keys,
+        repository,
+        name,
+        random::bytes(),
+        random::bytes(),
+        &format!("{name}-secret"),
+    )?;
+    let totp_secret =
+        auth::seal_totp_secret(keys, repository, name, random::bytes(), &TotpSecret::new(*totp))?;
     Ok(Command::UserAdd(Box::new(UserAdd {
         name: name.into(),
         role: if registrar.is_some() { Role::Owner } else { Role::Administrator },
@@ -109,7 +122,7 @@ pub fn contact(
     data: &ContactData,
     sponsor: Option<&str>,
 ) -> Result<Command, JobError> {
-    let data = PreparedContact::new(seeder.keys(), &seeder.repository, handle, random(), data)?;
+    let data = PreparedContact::new(seeder.keys(), &seeder.repository, handle, random::bytes(), data)?;
     let mut create = ContactCreate::new(handle.into(), data, empty_authinfo());
     create.sponsor = sponsor.map(Into::into);
     Ok(Command::ContactCreate(Box::new(create)))

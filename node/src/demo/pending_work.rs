@@ -1,7 +1,7 @@
 //! What waits for staff: an approval, a draft of a policy, and requests for registrants' data.
 
 use super::{Seeder, fake_names, sealed_document, setup};
-use crate::{jobs::JobError, random::random};
+use crate::jobs::JobError;
 use registry::{
     Actor, Command, CommandField, Reply, RuleError, Staff,
     auth::{
@@ -72,7 +72,7 @@ pub async fn fill(seeder: &Seeder<'_>) -> Result<(), JobError> {
         registrar: "northwind".into(),
         name: "Storefront".into(),
         suffix: "7f3a".into(),
-        hash: random(),
+        hash: random::bytes(),
         ..Default::default()
     };
     seeder.execute(Command::ApiTokenCreate(Box::new(token)), Actor::System).await?;
@@ -101,7 +101,7 @@ async fn add_webhook(seeder: &Seeder<'_>, own: &str) -> Result<(), JobError> {
     let Some((registrar, _)) = registry::registrar::by_handle(&seeder.view(), "northwind")? else {
         return Ok(());
     };
-    let secret: SigningSecret = random();
+    let secret: SigningSecret = random::bytes();
     let create = WebhookCreate {
         url: format!("{own}stand-in-for-northwind"),
         event_types: vec!["domain.dnssec_failed".into()],
@@ -117,8 +117,12 @@ async fn add_icann_account(seeder: &Seeder<'_>, own: &str) -> Result<(), JobErro
     let channel = Channel::IcannApi;
     let json = br#"{"ssh_key":"","signing_key":"","password":"demo"}"#;
     let keys = seeder.keys().for_repository(&seeder.repository.name);
-    let credentials =
-        registry::crypto::sealed_values::seal(keys, &duties::credentials_key(&tld, channel), random(), json)?;
+    let credentials = registry::crypto::sealed_values::seal(
+        keys,
+        &duties::credentials_key(&tld, channel),
+        random::bytes(),
+        json,
+    )?;
     let endpoint =
         Endpoint::Api(ApiEndpoint { url: format!("{own}stand-in-for-icann"), user: "town_ry".into() });
     let set = DestinationSet { tld, channel, endpoint, credentials };
@@ -138,8 +142,8 @@ async fn add_requester_account(seeder: &Seeder<'_>) -> Result<(), JobError> {
         name: "police".into(),
         kind: registry::tld::RequesterKind::Authority,
         organisation: "Example Police".into(),
-        token: random(),
-        owner: disclosure::seal_account(keys, "police", random(), &owner)?,
+        token: random::bytes(),
+        owner: disclosure::seal_account(keys, "police", random::bytes(), &owner)?,
     };
     seeder.execute(Command::RequesterOpen(Box::new(open)), Actor::System).await.map(drop)
 }
@@ -150,7 +154,7 @@ async fn request_disclosure(
     application: &DisclosureApplication,
 ) -> Result<(), JobError> {
     let keys = seeder.keys().for_repository(&seeder.repository.name);
-    let code = CollectionCode::hash(&CollectionCode::format(random()));
+    let code = CollectionCode::hash(&CollectionCode::format(random::bytes()));
     let submit = DisclosureSubmit {
         requester: Requester::Individual(disclosure::address_hash(keys, &application.email)?),
         name,
@@ -159,7 +163,7 @@ async fn request_disclosure(
         is_urgent: false,
         wants_secrecy: false,
         code,
-        application: disclosure::seal(keys, &code, DocumentKind::Application, random(), application)?,
+        application: disclosure::seal(keys, &code, DocumentKind::Application, random::bytes(), application)?,
         copy: None,
     };
     let reply = seeder.execute(Command::DisclosureSubmit(Box::new(submit)), Actor::System).await?;

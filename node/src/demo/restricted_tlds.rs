@@ -1,7 +1,7 @@
 //! A TLD with internationalized names and variants, and one below it in which staff approve each name.
 
 use super::{MAIN_REGISTRAR, Seeder, commands, setup::name_servers};
-use crate::{jobs::JobError, random::random};
+use crate::jobs::JobError;
 use registry::{
     Actor, Command,
     contact::{
@@ -71,7 +71,7 @@ fn registrant(seeder: &Seeder<'_>) -> Result<Command, JobError> {
         kind: RegistrantKind::Legal,
         identity: Some(IdentityNumber { kind: IdentityKind::Business, number: "12345678".into() }),
     };
-    let data = PreparedContact::new(seeder.keys(), &seeder.repository, REGISTRANT, random(), &data)?;
+    let data = PreparedContact::new(seeder.keys(), &seeder.repository, REGISTRANT, random::bytes(), &data)?;
     let unset = NewAuthInfo { strength: AuthInfoStrength::Empty, stored: None };
     Ok(Command::ContactCreate(Box::new(ContactCreate::new(REGISTRANT.into(), data, unset))))
 }

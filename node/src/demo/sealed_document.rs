@@ -1,14 +1,14 @@
 //! Seals the evidence, people and secrets of the demonstration.
 
 use super::Seeder;
-use crate::{jobs::JobError, random::random};
+use crate::jobs::JobError;
 use registry::crypto::document::Document;
 
 pub(super) fn seal(seeder: &Seeder<'_>, value: &impl serde::Serialize) -> Result<Document, JobError> {
     Ok(Document::seal(
         seeder.keys().for_repository(&seeder.repository.name),
-        u64::from_be_bytes(random()),
-        random(),
+        random::u64(),
+        random::bytes(),
         value,
     )?)
 }

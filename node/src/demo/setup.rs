@@ -1,7 +1,7 @@
 //! The TLDs, registrars and seller with which the history begins.
 
 use super::{Seeder, commands};
-use crate::{jobs::JobError, random::random};
+use crate::jobs::JobError;
 use registry::{
     Actor, Command, Timestamp,
     billing::{AccountSet, BankAccount, Currency, Money, RecordPayment, Seller, SellerSet, VatAt},
@@ -75,7 +75,8 @@ pub async fn create(seeder: &Seeder<'_>) -> Result<Vec<Actor>, JobError> {
     }));
 
     let (name, secret) = ZONE_TRANSFER_KEY;
-    let secret = Some(zone::seal_secret(seeder.keys(), &seeder.repository.name, name, random(), secret)?);
+    let secret =
+        Some(zone::seal_secret(seeder.keys(), &seeder.repository.name, name, random::bytes(), secret)?);
     commands.push(Command::ProviderSet(ProviderSet {
         name: name.into(),
         secret,

@@ -10,7 +10,7 @@ use super::{
     Seeder, bank_statements, commands, fake_names, query_counts,
     setup::{self, REGISTRARS},
 };
-use crate::{jobs::JobError, random::random, registry_clock};
+use crate::{jobs::JobError, registry_clock};
 use command_log::{CommandLog, CommandRecord};
 use futures_util::future::join_all;
 use job::JobProgress;
@@ -226,8 +226,8 @@ impl History<'_> {
         if (days_ago < LOGGED_DAYS || days_ago % 5 == 0)
             && let Some((name, sponsor, _)) = self.choose(known, |sponsor| (sponsor == 0) == is_losing)?
         {
-            let secret = format!("Aa-{:032x}", crate::random::random_u128());
-            let authinfo = NewAuthInfo::new(self.seeder.keys(), random(), &secret)?;
+            let secret = format!("Aa-{:032x}", random::u128());
+            let authinfo = NewAuthInfo::new(self.seeder.keys(), random::bytes(), &secret)?;
             let gaining = if is_losing { 1 + self.below(REGISTRARS.len() - 1) } else { 0 };
             let proof = authinfo.stored.map_or(AuthProof::Missing, AuthProof::Matches);
             self.transfers.push((name.clone(), gaining, proof));

@@ -26,7 +26,6 @@ use crate::{
     dev_mode::{DevMode, DevSettings},
     fatal_error::{FatalError, NodeResult},
     process::logging,
-    random::random_u128,
     start,
 };
 use registry::Timestamp;
@@ -69,7 +68,7 @@ pub fn run(options: &DevOptions) -> NodeResult {
         history,
         is_alone: false,
         incident: options.has_incident,
-        login_key: Some(random_u128()),
+        login_key: Some(random::u128()),
     };
     let log_filter = logging::filter(!options.is_minimal);
     if history {

@@ -9,7 +9,6 @@ use crate::{
     demo::INCOMPLETE_MARKER,
     dev_mode::DevSettings,
     fatal_error::{FatalError, NodeResult},
-    random::random_u128,
 };
 use config::{ClusterFile, ConfiguredRole, NodeBundle, paths};
 use raft::{NodeInfo, RaftRole};
@@ -83,7 +82,7 @@ fn voters(file: &ClusterFile) -> BTreeMap<u64, NodeInfo> {
     let mut voters = BTreeMap::new();
     for (id, node) in file.nodes.iter().filter(|(_, node)| node.role == ConfiguredRole::Voter) {
         let raft = node.addresses.raft.to_string();
-        voters.insert(*id, NodeInfo { role: RaftRole::Voter, incarnation: random_u128(), raft });
+        voters.insert(*id, NodeInfo { role: RaftRole::Voter, incarnation: random::u128(), raft });
     }
     voters
 }

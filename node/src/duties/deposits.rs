@@ -9,7 +9,6 @@ use crate::{
     confirmed_time,
     consensus::may_act_externally,
     jobs::{JobError, Jobs},
-    random::random_u64,
 };
 use ::delivery::{
     ryde::Packing,
@@ -42,7 +41,7 @@ struct WorkFolder(PathBuf);
 
 impl WorkFolder {
     fn create(parent: &Path) -> io::Result<WorkFolder> {
-        let path = parent.join(format!("{:016x}", random_u64()));
+        let path = parent.join(format!("{:016x}", random::u64()));
         durable::create_private_dir_all(&path)?;
         Ok(WorkFolder(path))
     }

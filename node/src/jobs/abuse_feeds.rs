@@ -2,7 +2,6 @@
 //! own, so a broken or silent one raises only its alert. Nothing of a feed is used unless it was read to its end.
 
 use super::{JobError, Jobs};
-use crate::random::random;
 use config::{ClusterFile, FeedConfig};
 use http_client::{Addresses, Client, ClientOptions, HttpError, Method, Response, StatusCode};
 use job::{JobProgress, JobSpec};
@@ -146,8 +145,8 @@ impl Jobs {
             let mut listed = Vec::new();
             for (name, urls) in batch {
                 let evidence = Evidence { text: format!("{feed}: {category}"), urls: (*urls).clone() };
-                let id = u64::from_be_bytes(random());
-                let nonce = random();
+                let id = random::u64();
+                let nonce = random::bytes();
                 listed.push((
                     (*name).clone(),
                     Document::seal(self.key_ring.keys().for_repository(&repository), id, nonce, &evidence)?,

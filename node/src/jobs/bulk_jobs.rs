@@ -1,7 +1,6 @@
 //! The leader runs undos and other bulk jobs. Their records have the cursors, so the next leader continues them.
 
 use super::{JobError, Jobs};
-use crate::random::random;
 use job::{JobProgress, JobSpec};
 use registry::{
     Actor, Command, Outcome,
@@ -104,7 +103,7 @@ impl Jobs {
         let key_ring = self.key_ring.clone();
         let plan = move || -> Result<_, PlanError> {
             let mut runner = runner.map_or_else(|| BulkRunner::new(&view, number), Ok)?;
-            let step = runner.next_step(&view, key_ring.keys(), random)?;
+            let step = runner.next_step(&view, key_ring.keys(), random::bytes)?;
             Ok((runner, step))
         };
         let (runner, Some(mut step)) = tokio::task::spawn_blocking(plan).await?? else { return Ok(None) };

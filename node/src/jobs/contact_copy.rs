@@ -1,7 +1,6 @@
 //! The leader copies the contacts of transferred domains for their new registrars.
 
 use super::{JobError, Jobs};
-use crate::random::{random, random_u64};
 use futures_util::future::join_all;
 use job::{JobProgress, JobSpec};
 use registry::{Actor, Command, DomainName, Outcome, domain::transfer};
@@ -45,7 +44,7 @@ impl Jobs {
     }
 
     async fn copy_for(&self, name: &DomainName) -> Result<(), JobError> {
-        let fresh = |_: &str| (new_handle(), random());
+        let fresh = |_: &str| (new_handle(), random::bytes());
         let prepared = transfer::contact_copies::prepare(
             &self.cluster.store().view(),
             self.key_ring.keys(),
@@ -64,5 +63,5 @@ impl Jobs {
 
 /// A random handle, so that no registrar can take it first.
 fn new_handle() -> String {
-    format!("C{:015X}", random_u64() >> 4)
+    format!("C{:015X}", random::u64() >> 4)
 }

@@ -44,7 +44,6 @@ use crate::{
     health::Readiness,
     keys::KeyRing,
     metrics::NodeMetrics,
-    random::{random, random_u128},
 };
 use config::{BootstrapManifest, ClusterFile, NodeBundle, OPERATOR, RepositoryConfig};
 use job::{Job, JobProgress, JobRegistry, JobSpec};
@@ -293,13 +292,13 @@ impl Jobs {
 
     /// The counterparty gets a random password, which is not kept.
     fn sandbox_create(&self, repository: RepositoryCreate) -> Result<Command, SealError> {
-        let secret = format!("{:032x}", random_u128());
+        let secret = format!("{:032x}", random::u128());
         let counterparty_password = password_hash::seal(
             self.key_ring.keys(),
             &repository.name,
             COUNTERPARTY,
-            random(),
-            random(),
+            random::bytes(),
+            random::bytes(),
             &secret,
         )?;
         Ok(Command::SandboxCreate(Box::new(SandboxCreate { repository, counterparty_password })))

@@ -1,7 +1,7 @@
 //! What a cluster still has to do after the data of its nodes was migrated from before feature levels.
 
 use super::Jobs;
-use crate::{fatal_error::FatalError, random::random};
+use crate::fatal_error::FatalError;
 use config::{NodeBundle, paths};
 use registry::{Actor, Command, ContactId, Outcome, RuleError};
 use rustls::pki_types::{CertificateDer, pem::PemObject};
@@ -25,7 +25,7 @@ impl Jobs {
                 let view = store.view();
                 let Some(oldest) = reseal_contacts::oldest_waiting(&view, &keys)? else { return Ok(None) };
                 is_leader
-                    .then(|| reseal_contacts::next_command(&view, &keys, oldest, newest, random))
+                    .then(|| reseal_contacts::next_command(&view, &keys, oldest, newest, random::bytes))
                     .transpose()
                     .map(Some)
             });

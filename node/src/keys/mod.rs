@@ -9,7 +9,7 @@ mod exchange;
 
 pub use error::KeyRingError;
 
-use crate::{fatal_error::FatalError, random::random};
+use crate::fatal_error::FatalError;
 use config::{NodeBundle, SealingKeys};
 use job::{JobRegistry, JobSpec};
 use parking_lot::Mutex;
@@ -225,7 +225,7 @@ impl KeyRing {
             return Ok(known);
         }
         match self.epoch_state(epoch)?.map(|known| known.stage) {
-            None | Some(EpochStage::Proposed) => self.store_key(epoch, &Zeroizing::new(random())),
+            None | Some(EpochStage::Proposed) => self.store_key(epoch, &Zeroizing::new(random::bytes())),
             Some(_) => Err(KeyRingError::EpochInUse(epoch)),
         }
     }

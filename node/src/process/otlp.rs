@@ -213,7 +213,7 @@ impl<S: Subscriber + for<'a> LookupSpan<'a>> Layer<S> for Traces {
     fn on_close(&self, id: Id, context: Context<'_, S>) {
         let step = context.span(&id).and_then(|span| span.extensions_mut().remove::<Open>());
         if let Some(step) = step {
-            self.send(step, crate::random::random_u64());
+            self.send(step, random::u64());
         }
     }
 }

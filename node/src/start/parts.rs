@@ -21,7 +21,6 @@ use crate::{
     keys::KeyRing,
     metrics::NodeMetrics,
     node_control::NodeController,
-    random::random_u64,
     servers::peer_requests,
 };
 use command_log::{CommandLog, RetentionLimits};
@@ -173,7 +172,7 @@ fn build_jobs(
     let StartContext { file, bundle, .. } = *context;
 
     // The random number keeps a restarted node from repeating the svTRIDs of an earlier run.
-    let svtrids = Arc::new(SvTridGenerator::new(bundle.node, random_u64()));
+    let svtrids = Arc::new(SvTridGenerator::new(bundle.node, random::u64()));
     let readiness = match context.partition {
         Some(member) => member.readiness.clone(),
         None => {

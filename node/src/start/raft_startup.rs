@@ -8,7 +8,6 @@ use crate::{
     fatal_error::{DamageCause, FatalError},
     fault_injection::{FaultInjector, FaultyNet},
     metrics::NodeMetrics,
-    random::random_u128,
     registry_clock,
 };
 use config::{ClusterFile, ConfiguredRole, ElectionProfile};
@@ -77,7 +76,7 @@ fn raft_config(
         release: NodeRelease::default(),
         cluster: file.name.clone(),
         profile,
-        incarnation: random_u128(),
+        incarnation: random::u128(),
         wall_clock,
         registry_clock: registry_time,
         on_apply: Arc::new(move |batch| metrics.observe_apply(batch)),

@@ -1,6 +1,5 @@
 //! Tokens for the registrars' HTTP API, and who may use that API.
 
-use super::password_hasher::random;
 use crate::{ApiError, Context, DateTime, Mutation, Prepared, Query, Secret, Services, Workflow};
 use clap::Args;
 use registry::{
@@ -38,7 +37,7 @@ pub struct CreateApiToken {
 impl CreateApiToken {
     /// Generates the secret and the command that stores its hash. A registrar's user must give their session.
     pub fn generate(self, session: Option<SessionToken>) -> Result<(Secret, Prepared), ApiError> {
-        let secret = Secret::new(api_token::secret_text(&random()?));
+        let secret = Secret::new(api_token::secret_text(&random::bytes()));
         let create = ApiTokenCreate {
             registrar: self.registrar,
             name: self.name,

@@ -1,6 +1,5 @@
 //! Invitations and e-mail addresses of users.
 
-use super::password_hasher::random;
 use crate::{
     AddUser, ApiError, Context, CreateRegistrar, DateTime, Mutation, Prepared, Query, Secret, Services,
 };
@@ -181,7 +180,7 @@ fn seal_email(context: &Context, user: &str, address: Option<String>) -> Result<
     Ok(Some(sign_in::seal_email(
         services.keys.for_repository(&services.repository),
         user,
-        random()?,
+        random::bytes(),
         &address,
     )?))
 }

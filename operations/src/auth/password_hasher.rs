@@ -9,7 +9,6 @@ use registry::{
     },
     registrar::fold_handle,
 };
-use ring::rand::{SecureRandom, SystemRandom};
 use std::sync::Arc;
 use tokio::sync::Semaphore;
 
@@ -48,8 +47,8 @@ impl PasswordHasher {
         let _permit = self.permits.acquire().await.map_err(|_| internal_error())?;
         let keys = self.keys.clone();
         let repository = self.repository.clone();
-        let salt = random()?;
-        let nonce = random()?;
+        let salt = random::bytes();
+        let nonce = random::bytes();
         net::blocking(move || seal(&keys, &repository, &owner, salt, nonce, password.expose()))
             .await
             .map_err(|_| internal_error())?
@@ -68,14 +67,6 @@ pub(crate) fn no_keys() -> ApiError {
 
 fn internal_error() -> ApiError {
     ApiError::new(ApiErrorKind::Internal, "internal", "the password could not be hashed; see the node's log")
-}
-
-pub(crate) fn random<const N: usize>() -> Result<[u8; N], ApiError> {
-    let mut bytes = [0; N];
-    SystemRandom::new().fill(&mut bytes).map_err(|_| {
-        ApiError::new(ApiErrorKind::Internal, "no_randomness", "the system's random source failed")
-    })?;
-    Ok(bytes)
 }
 
 /// Checks that EPP can send the password. `pwType` is a token, whose white space is collapsed. So spaces at the ends or

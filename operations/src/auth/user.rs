@@ -1,6 +1,6 @@
 //! Users and their credentials.
 
-use super::password_hasher::{no_keys, random};
+use super::password_hasher::no_keys;
 use crate::{
     ApiError, CertificateView, Context, DateTime, Mutation, Prepared, Query, Secret,
     values::certificate::{certificate_view, parse_fingerprint, parse_user_certificate},
@@ -301,7 +301,7 @@ impl Context {
             TotpSecret::parse(secret.expose()).ok_or_else(|| ApiError::bad_request("code_secret", form))?;
         let keys = &self.services().keys;
         let repository = &self.services().repository;
-        let sealed = auth::seal_totp_secret(keys, repository, name, random()?, &secret);
+        let sealed = auth::seal_totp_secret(keys, repository, name, random::bytes(), &secret);
         sealed.map(Some).map_err(|_| no_keys())
     }
 }

@@ -2,8 +2,7 @@
 
 use super::parse_amount::parse_amount;
 use crate::{
-    ApiError, Context, DateTime, Mutation, Prepared, Query, Workflow, auth::password_hasher::random,
-    context::scan, tld::show::find_tld,
+    ApiError, Context, DateTime, Mutation, Prepared, Query, Workflow, context::scan, tld::show::find_tld,
 };
 use clap::Args;
 use registry::{
@@ -66,7 +65,7 @@ pub struct CreateToken {
 
 impl Workflow for CreateToken {
     async fn execute(self, context: &Context) -> Result<TokenCreated, ApiError> {
-        let entropy: [u8; 26] = random()?;
+        let entropy: [u8; 26] = random::bytes();
         let token: String = entropy.iter().map(|byte| char::from(ALPHABET[usize::from(byte % 32)])).collect();
 
         let classes = if self.classes.is_empty() { vec![STANDARD.into()] } else { self.classes };

@@ -6,7 +6,7 @@ use super::{
     duplicate_payments::KnownPayments,
     parse_amount::parse_currency,
 };
-use crate::{ApiError, Context, Prepared, Workflow, auth::password_hasher::random, context::scan};
+use crate::{ApiError, Context, Prepared, Workflow, context::scan};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use clap::Args;
 use decoding::Encoding;
@@ -248,7 +248,7 @@ impl ImportPlan {
         mark_other_accounts(view, &mut statement)?;
         self.import.formats.append(&mut statement.formats);
 
-        let file = u64::from_be_bytes(random()?);
+        let file = random::u64();
         let mut candidates = Vec::new();
         for mut line in statement.lines {
             let payer = billing::match_payment(view, line.money.currency, &line.text)?;
@@ -387,7 +387,8 @@ impl ImportPlan {
             let keys = services.keys.for_repository(&services.repository);
             let booking = candidate.booking.clone();
             let details = candidate.details(TEXT_MAX);
-            let details = sealed_values::seal(keys, &booking.sealed_key(), random()?, details.as_bytes())?;
+            let details =
+                sealed_values::seal(keys, &booking.sealed_key(), random::bytes(), details.as_bytes())?;
             let payer = candidate.payer.clone().filter(|_| doubt.is_none() || is_duplicate);
             import.transactions.push(NewBankTransaction {
                 booking,

@@ -22,7 +22,7 @@ pub use reported_names::*;
 pub use show::*;
 pub use statistics::*;
 
-use crate::{ApiError, Services, auth::password_hasher::random};
+use crate::{ApiError, Services};
 use clap::builder::PossibleValuesParser;
 use registry::{
     EmailAddress,
@@ -44,8 +44,8 @@ pub const CASE_AUDIENCE: [&str; 2] = ["reporter", "registrant"];
 impl Services {
     /// Seals a value under a new id.
     pub fn seal_document(&self, value: &impl Serialize) -> Result<Document, ApiError> {
-        let id = u64::from_be_bytes(random()?);
-        let nonce = random()?;
+        let id = random::u64();
+        let nonce = random::bytes();
         Ok(Document::seal(self.keys.for_repository(&self.repository), id, nonce, value)?)
     }
 

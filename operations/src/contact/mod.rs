@@ -11,8 +11,7 @@ pub use list::*;
 pub use search::*;
 
 use crate::{
-    ApiError, Context, DateTime, Mutation, Open, Prepared, Workflow,
-    auth::password_hasher::{no_keys, random},
+    ApiError, Context, DateTime, Mutation, Open, Prepared, Workflow, auth::password_hasher::no_keys,
 };
 use clap::Args;
 use registry::{
@@ -110,7 +109,8 @@ impl Mutation for CreateContact {
         self.data.ensure_within_limits(None)?;
         let keys = &context.services().keys;
         let repository = repository::load(&context.view().await?)?;
-        let data = contact::PreparedContact::new(keys, &repository, &self.handle, random()?, &self.data);
+        let data =
+            contact::PreparedContact::new(keys, &repository, &self.handle, random::bytes(), &self.data);
         let unset = NewAuthInfo { strength: AuthInfoStrength::Empty, stored: None };
         let create = contact::ContactCreate::new(self.handle, data.map_err(|_| no_keys())?, unset);
         let create = contact::ContactCreate { sponsor: self.sponsor, ..create };
@@ -139,11 +139,17 @@ impl Mutation for ReplaceContactData {
 
         // Naming the current address would cancel a new one that waits for its confirmation.
         let names_email = new.email != old.email;
-        let mut nonces = [random()?, random()?].into_iter();
-        let nonce = || nonces.next().expect("an update seals at most two versions");
         let data = (new != old)
             .then(|| {
-                contact::UpdatedContactData::new(keys, &repository, &stored, &old, new, names_email, nonce)
+                contact::UpdatedContactData::new(
+                    keys,
+                    &repository,
+                    &stored,
+                    &old,
+                    new,
+                    names_email,
+                    random::bytes,
+                )
             })
             .transpose()?;
 

@@ -2,8 +2,7 @@
 
 use crate::{
     ApiError, ApiErrorKind, Context, DateTime, Mutation, Open, Prepared, Query, SubmittedCommand, Workflow,
-    auth::password_hasher::{no_keys, random},
-    operation::MutationReply,
+    auth::password_hasher::no_keys, operation::MutationReply,
 };
 use clap::Args;
 use registry::{
@@ -133,7 +132,8 @@ impl Mutation for ProposeDisclosure {
             };
 
             let sealing = context.services().keys.for_repository(&context.services().repository);
-            let reason = disclosure::seal(sealing, &request.code, DocumentKind::Reason, random()?, reason);
+            let reason =
+                disclosure::seal(sealing, &request.code, DocumentKind::Reason, random::bytes(), reason);
             let reason = reason.map_err(seal_error)?;
             Command::DisclosurePropose(Box::new(disclosure::DisclosurePropose {
                 number,
@@ -415,7 +415,7 @@ impl Context {
         else {
             return Ok(None);
         };
-        disclosure::seal_copy(sealing, &request.code, random()?, &registrant, fields)
+        disclosure::seal_copy(sealing, &request.code, random::bytes(), &registrant, fields)
             .map(Some)
             .map_err(seal_error)
     }

@@ -2,8 +2,7 @@
 
 use super::decide_requests::{parse_claims, seal_error};
 use crate::{
-    ApiError, Context, DateTime, Mutation, Open, Prepared, SubmittedCommand, auth::password_hasher::random,
-    operation::MutationReply,
+    ApiError, Context, DateTime, Mutation, Open, Prepared, SubmittedCommand, operation::MutationReply,
 };
 use clap::Args;
 use registry::{
@@ -128,9 +127,9 @@ impl Mutation for EnterDisclosure {
 
         let services = context.services();
         let keys = services.keys.for_repository(&services.repository);
-        let code = CollectionCode::hash(&CollectionCode::format(random()?));
+        let code = CollectionCode::hash(&CollectionCode::format(random::bytes()));
         let application =
-            disclosure::seal(keys, &code, DocumentKind::Application, random()?, &self.application()?);
+            disclosure::seal(keys, &code, DocumentKind::Application, random::bytes(), &self.application()?);
         let enter = DisclosureEnter {
             requester_kind,
             name: self.name,

@@ -1,9 +1,7 @@
 //! The accounts of authorities and others who request data often.
 
 use super::decide_requests::seal_error;
-use crate::{
-    ApiError, Context, DateTime, Mutation, Open, Prepared, Query, Secret, auth::password_hasher::random,
-};
+use crate::{ApiError, Context, DateTime, Mutation, Open, Prepared, Query, Secret};
 use clap::Args;
 use registry::{
     Command, auth,
@@ -63,7 +61,8 @@ impl Mutation for OpenRequesterAccount {
         }
         let sealing = context.services().keys.for_repository(&context.services().repository);
         let open = disclosure::RequesterOpen {
-            owner: disclosure::seal_account(sealing, &self.name, random()?, &owner).map_err(seal_error)?,
+            owner: disclosure::seal_account(sealing, &self.name, random::bytes(), &owner)
+                .map_err(seal_error)?,
             token: auth::token(self.token.expose().as_bytes()),
             name: self.name,
             kind,

@@ -1,10 +1,7 @@
 //! Actions on a domain that the panel offers, mostly to registrars, and the API doesn't.
 
 use super::staff_actions::transfer_command;
-use crate::{
-    ApiError, Context, Mutation, Prepared, Secret,
-    auth::password_hasher::{no_keys, random},
-};
+use crate::{ApiError, Context, Mutation, Prepared, Secret, auth::password_hasher::no_keys};
 use registry::{
     Command,
     domain::{DomainUpdate, TransferOp},
@@ -32,7 +29,7 @@ pub(super) fn hash_authinfo(context: &Context, secret: Option<&Secret>) -> Resul
     let Some(secret) = secret else {
         return Ok(NewAuthInfo { strength: AuthInfoStrength::Empty, stored: None });
     };
-    NewAuthInfo::new(&context.services().keys, random()?, secret.expose()).map_err(|_| no_keys())
+    NewAuthInfo::new(&context.services().keys, random::bytes(), secret.expose()).map_err(|_| no_keys())
 }
 
 /// Requests the transfer of a domain to the user's registrar.

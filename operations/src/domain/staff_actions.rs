@@ -7,9 +7,7 @@ use super::{
 };
 use crate::{
     ApiError, ApiErrorKind, ContactLink, Context, DomainView, DsRecord, Mutation, NameStateView, Prepared,
-    SubmittedCommand,
-    auth::password_hasher::{no_keys, random},
-    operation::MutationReply,
+    SubmittedCommand, auth::password_hasher::no_keys, operation::MutationReply,
 };
 use clap::Args;
 use registry::{
@@ -185,7 +183,7 @@ impl RestoreDomain {
         let services = context.services();
         let name = CommandField::Object.parse_name(&self.name)?;
         let report =
-            domain::seal_report(&services.keys, &services.repository, name.as_str(), random()?, report)
+            domain::seal_report(&services.keys, &services.repository, name.as_str(), random::bytes(), report)
                 .map_err(|_| no_keys())?;
         let restore = domain::DomainRestore {
             name: self.name,

@@ -2,8 +2,7 @@
 
 use super::{key_expiry::KeyExpiry, ssh_keys};
 use crate::{
-    ApiError, Context, DateTime, Mutation, Open, Prepared, Secret,
-    auth::password_hasher::{no_keys, random},
+    ApiError, Context, DateTime, Mutation, Open, Prepared, Secret, auth::password_hasher::no_keys,
     tld::show::find_tld,
 };
 use clap::{Args, ValueEnum};
@@ -139,7 +138,7 @@ impl Draft {
             Some(stored) if !has_secret => stored,
             _ => {
                 let keys = services.keys.for_repository(&services.repository);
-                sealed_values::seal(keys, &key, random()?, &json).map_err(|_| no_keys())?
+                sealed_values::seal(keys, &key, random::bytes(), &json).map_err(|_| no_keys())?
             }
         };
         let set = DestinationSet { tld, channel, endpoint, credentials };

@@ -1,9 +1,6 @@
 //! Converts the objects of a file for the registry: names parsed, personal data sealed, authInfo hashed.
 
-use crate::{
-    ApiError, ImportOrigin, SendImportBatch,
-    auth::password_hasher::{no_keys, random},
-};
+use crate::{ApiError, ImportOrigin, SendImportBatch, auth::password_hasher::no_keys};
 use base64::{Engine, prelude::BASE64_STANDARD};
 use escrow::{
     AddressRecord, ContactRecord, DomainRecord, HostRecord, ObjectRecord, PhoneRecord, RecordMeta,
@@ -16,7 +13,7 @@ use registry::{
     },
     crypto::{
         password_hash,
-        seal::{Keys, NONCE_BYTES, SealError, Sealed},
+        seal::{Keys, SealError, Sealed},
     },
     domain::{NameServers, SecDns},
     engine::event::BillableService,
@@ -74,8 +71,6 @@ pub(crate) enum ConvertError {
     Value(Box<registry::Refusal>),
     #[error(transparent)]
     Seal(#[from] SealError),
-    #[error("{}", .0.message)]
-    Random(#[from] ApiError),
 }
 
 /// Seals and hashes with the keys of this node.
@@ -140,19 +135,16 @@ impl Importer {
     fn authinfo(&self, text: Option<&String>) -> Result<NewAuthInfo, ConvertError> {
         let text = text.map_or("", String::as_str);
         // Most objects have none. Nothing is hashed then, and a salt would cost a system call.
-        let salt = if text.is_empty() { [0; SALT_LEN] } else { random()? };
+        let salt = if text.is_empty() { [0; SALT_LEN] } else { random::bytes() };
         Ok(NewAuthInfo::unless_guessable(&self.keys, salt, text)?)
     }
 
-    fn nonce(&self) -> Result<[u8; NONCE_BYTES], ConvertError> {
-        Ok(random()?)
-    }
-
     fn password(&self, handle: &str) -> Result<Sealed, ConvertError> {
-        let salt = random()?;
-        let secret = random::<32>()?;
+        let salt = random::bytes();
+        let secret = random::bytes::<32>();
         let hash = self.password.get_or_init(|| password_hash::hash(salt, &BASE64_STANDARD.encode(secret)));
-        let sealed = password_hash::seal_hash(&self.keys, &self.repository.name, handle, self.nonce()?, hash);
+        let sealed =
+            password_hash::seal_hash(&self.keys, &self.repository.name, handle, random::bytes(), hash);
         Ok(sealed?)
     }
 
@@ -222,7 +214,8 @@ impl Importer {
         };
 
         data.ensure_within_limits(None).map_err(|refusal| ConvertError::Value(Box::new(refusal)))?;
-        let prepared = PreparedContact::new(&self.keys, &self.repository, &contact.id, self.nonce()?, &data);
+        let prepared =
+            PreparedContact::new(&self.keys, &self.repository, &contact.id, random::bytes(), &data);
         Ok(ImportedContact {
             data: prepared?,
             authinfo: self.authinfo(contact.authinfo.as_ref())?,

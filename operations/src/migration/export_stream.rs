@@ -2,8 +2,7 @@
 
 use super::{DepositScope, convert_for_export, deposit_header, export_omissions, import_batches::find_tlds};
 use crate::{
-    ApiError, ApiErrorKind, Chunks, Context, DateTime, Prepared, Stream,
-    auth::password_hasher::{no_keys, random},
+    ApiError, ApiErrorKind, Chunks, Context, DateTime, Prepared, Stream, auth::password_hasher::no_keys,
 };
 use bytes::Bytes;
 use escrow::DepositHeader;
@@ -64,7 +63,7 @@ impl Stream for ExportRegistry {
         let keys = services.keys.clone();
         let repository = services.repository.clone();
         let state_time = view.header().state_time;
-        let random = u64::from_be_bytes(random()?);
+        let random = random::u64();
 
         tokio::task::spawn_blocking(move || {
             let mut out = JsonLines::new(&chunks);

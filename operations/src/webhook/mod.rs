@@ -7,7 +7,7 @@ pub use config::WebhooksConfig;
 pub use payload::{EventData, EventPayload, signature_header};
 pub use target::{WebhookTarget, WebhookUrlError};
 
-use crate::{ApiError, Services, auth::password_hasher::random};
+use crate::{ApiError, Services};
 use data_encoding::BASE64;
 use registry::{
     crypto::document::{self, Document},
@@ -42,7 +42,7 @@ impl Services {
     }
 
     pub fn generate_webhook_secret(&self) -> Result<Document, ApiError> {
-        let secret: SigningSecret = random()?;
+        let secret: SigningSecret = random::bytes();
         self.seal_document(&secret)
     }
 

@@ -2,8 +2,7 @@
 
 use super::provider_servers::{ProviderServer, parse_servers};
 use crate::{
-    ApiError, Context, DateTime, Mutation, Prepared, Query, Secret, Workflow,
-    auth::password_hasher::{no_keys, random},
+    ApiError, Context, DateTime, Mutation, Prepared, Query, Secret, Workflow, auth::password_hasher::no_keys,
 };
 use base64::{Engine, prelude::BASE64_STANDARD};
 use clap::Args;
@@ -69,14 +68,15 @@ impl Workflow for AddProvider {
         let services = context.services();
         let secondaries = parse_servers(&self.servers, &[])?;
 
-        let generated: [u8; TSIG_SECRET_LEN] = random()?;
+        let generated: [u8; TSIG_SECRET_LEN] = random::bytes();
         let (own_key, secret) = self.key.as_ref().map(ProviderKey::parse).transpose()?.unzip();
         let secret = secret.unwrap_or_else(|| generated.to_vec());
         let (key, algorithm) = own_key
             .as_ref()
             .map_or((self.name.clone(), TsigAlgorithm::Sha256), |key| (key.name.clone(), key.algorithm));
 
-        let sealed = zone::seal_secret(&services.keys, &services.repository, &self.name, random()?, &secret);
+        let sealed =
+            zone::seal_secret(&services.keys, &services.repository, &self.name, random::bytes(), &secret);
         let set = ProviderSet {
             name: self.name.clone(),
             secret: Some(sealed.map_err(|_| no_keys())?),

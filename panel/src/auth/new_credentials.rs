@@ -65,7 +65,7 @@ impl<'a> Authenticator<'a> {
         let open = |form: SecretForm| forms::sealed_field::open(ctx, SEAL_KIND, user, &form.secret);
         let sent = SecretForm::parse(ctx).ok().and_then(open);
         let in_cookie = || forms::sealed_field::open(ctx, COOKIE_SEAL_KIND, setup, &ctx.authenticator_cookie);
-        let bytes = sent.or_else(in_cookie).unwrap_or_else(|| ctx.panel.random_bytes());
+        let bytes = sent.or_else(in_cookie).unwrap_or_else(random::bytes);
         Authenticator { ctx, user, setup, bytes }
     }
 
@@ -105,13 +105,13 @@ impl<'a> Authenticator<'a> {
         };
         let keys = &panel.services.keys;
         let repository = &panel.services.repository;
-        Ok((auth::seal_totp_secret(keys, repository, self.user, panel.random_bytes(), &secret)?, code))
+        Ok((auth::seal_totp_secret(keys, repository, self.user, random::bytes(), &secret)?, code))
     }
 }
 
 /// New recovery codes: their hashes, and the only page that shows them. It leads on to `to`.
 pub fn recovery_codes(ctx: &RequestContext, user: &str, to: &str) -> (Vec<RecoveryCode>, Page) {
-    let codes: Vec<_> = (0..RECOVERY_CODES).map(|_| RecoveryCode::format(ctx.panel.random_bytes())).collect();
+    let codes: Vec<_> = (0..RECOVERY_CODES).map(|_| RecoveryCode::format(random::bytes())).collect();
     let list = Section::Preformatted {
         id: "recovery-codes",
         title: ctx.t_args("accounts-recovery-codes-of", &[("name", user.into())]),

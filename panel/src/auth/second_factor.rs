@@ -116,7 +116,7 @@ pub async fn open_session(
     proof: Proof,
     replaces: Option<SessionToken>,
 ) -> Result<Result<String, Refusal>, PageError> {
-    let secret: [u8; 32] = ctx.panel.random_bytes();
+    let secret: [u8; 32] = random::bytes();
     let name = user.name.clone();
     let token = auth::token(&secret);
     let command = match (proof, replaces) {

@@ -11,7 +11,6 @@ use crate::{
     page_response::{PageResponse, PageResult},
     request_context::{Params, RequestContext},
     routes::Route,
-    shared_context::random_bytes,
 };
 use axum::http::Uri;
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
@@ -46,7 +45,7 @@ pub enum RequestKind {
 
 /// The hidden field that the templates give each form with the method POST.
 pub fn id_field() -> Field {
-    Field::hidden(ID_FIELD, URL_SAFE_NO_PAD.encode(random_bytes::<16>()))
+    Field::hidden(ID_FIELD, URL_SAFE_NO_PAD.encode(random::bytes::<16>()))
 }
 
 /// Tells the user why they see this page instead of a form's result.

@@ -21,8 +21,7 @@ pub fn seal<T: Serialize>(
 ) -> Result<String, PageError> {
     let repository = ctx.panel.repository(&ctx.view)?;
     let context = SealContext { repository: &repository, kind, handle: owner };
-    let sealed =
-        ctx.panel.services.keys.seal(&context, ctx.panel.random_bytes(), &codec::encode_record(value));
+    let sealed = ctx.panel.services.keys.seal(&context, random::bytes(), &codec::encode_record(value));
     let sealed = sealed.map_err(PageError::internal)?;
     Ok(URL_SAFE_NO_PAD.encode(codec::encode_record(&sealed)))
 }

@@ -17,7 +17,6 @@ use registry::{
     repository::restore_hold,
     zone,
 };
-use ring::rand::{SecureRandom, SystemRandom};
 use secondary_state::{SecondaryState, Target};
 use std::{
     collections::{BTreeMap, BTreeSet, HashMap},
@@ -333,8 +332,5 @@ impl Notifier {
 }
 
 pub(crate) fn random_id() -> u16 {
-    let mut bytes = [0; 2];
-    // if this fails, the id can be guessed, and somebody could fake an answer that the server is current
-    let _ = SystemRandom::new().fill(&mut bytes);
-    u16::from_be_bytes(bytes)
+    u16::from_be_bytes(random::bytes())
 }

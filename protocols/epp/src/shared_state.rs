@@ -11,7 +11,6 @@ use registry::{
     types::authinfo::NewAuthInfo,
     view::ViewCache,
 };
-use ring::rand::SystemRandom;
 
 use crate::{
     authinfo::throttle::AuthInfoThrottle,
@@ -83,18 +82,11 @@ impl Default for SessionLimits {
 }
 
 impl EppService {
-    /// Returns random bytes for a salt or a nonce.
-    pub fn random_bytes<const N: usize>(&self) -> [u8; N] {
-        ring::rand::generate(&SystemRandom::new())
-            .expect("the operating system's random generator does not fail once it works")
-            .expose()
-    }
-
     /// Hashes an authInfo for storage.
     ///
     /// # Errors
     /// This node has no keys.
     pub fn hash_authinfo(&self, secret: &str) -> Result<NewAuthInfo, SealError> {
-        NewAuthInfo::new(&self.keys, self.random_bytes(), secret)
+        NewAuthInfo::new(&self.keys, random::bytes(), secret)
     }
 }

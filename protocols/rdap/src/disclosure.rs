@@ -28,7 +28,6 @@ use crate::{
     repositories::Repository,
     request_path::RequestError,
     response::{RdapError, RdapResponse, ResponseContext},
-    search::random,
 };
 
 /// How often a request is prepared, if the registrant's data changes meanwhile.
@@ -236,7 +235,7 @@ fn prepare(
     };
 
     let repository = service.cache.repository(db)?;
-    let code = CollectionCode::format(random()?);
+    let code = CollectionCode::format(random::bytes());
     let keys = keys_of(service)?.keys.for_repository(&repository.name);
     let request = AccountRequest {
         account: (account_name, account),
@@ -247,8 +246,12 @@ fn prepare(
         is_urgent: false,
         wants_secrecy,
     };
-    let (command, _) =
-        request.seal(keys, CollectionCode::hash(&code), Some(&automatic), [random()?, random()?])?;
+    let (command, _) = request.seal(
+        keys,
+        CollectionCode::hash(&code),
+        Some(&automatic),
+        [random::bytes(), random::bytes()],
+    )?;
 
     let ((_, registrant), fields) = automatic;
     let data = contact::open(keys.ring, keys.repository, &registrant.handle, &registrant.sealed)?;

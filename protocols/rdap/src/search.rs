@@ -24,7 +24,6 @@ use registry::{
 use ring::{
     aead::{AES_256_GCM, Aad, LessSafeKey, NONCE_LEN, Nonce, UnboundKey},
     digest::{SHA256, digest},
-    rand::{SecureRandom, SystemRandom},
 };
 use serde::{Deserialize, Serialize};
 use storage::View;
@@ -49,12 +48,6 @@ const COUNT_TIMEOUT: Duration = Duration::from_secs(2);
 static TURN: Semaphore = Semaphore::const_new(1);
 /// Cursors are padded to a multiple of this many bytes, so that their length doesn't show that of a name.
 const CURSOR_BLOCK: usize = 160;
-
-pub(crate) fn random<const N: usize>() -> Result<[u8; N], RdapError> {
-    let mut bytes = [0; N];
-    SystemRandom::new().fill(&mut bytes).map_err(|_| RdapError::Unavailable)?;
-    Ok(bytes)
-}
 
 /// Where a search goes on: the page's number, its first object, and the partitions. Without those, all are left.
 #[derive(Serialize, Deserialize)]
@@ -316,7 +309,7 @@ fn seal_cursor(service: &RdapService, target: &str, cursor: &Cursor) -> Result<S
     let mut text = serde_json::to_vec(cursor).map_err(|_| RdapError::Internal)?;
     text.resize(text.len().next_multiple_of(CURSOR_BLOCK), b' ');
     let key = cursor_key(service).ok_or(RdapError::Internal)?;
-    let nonce = random::<NONCE_LEN>()?;
+    let nonce = random::bytes::<NONCE_LEN>();
     key.seal_in_place_append_tag(Nonce::assume_unique_for_key(nonce), Aad::from(target), &mut text)
         .map_err(|_| RdapError::Internal)?;
     Ok(URL_SAFE_NO_PAD.encode([&nonce[..], &text[..]].concat()))

@@ -129,7 +129,7 @@ impl RdapService {
             metrics,
             terms: ArcSwap::from_pointee(terms),
             panel_url: None,
-            cursor_secret: crate::search::random::<32>().map(Vec::from).unwrap_or_default(),
+            cursor_secret: random::bytes::<32>().to_vec(),
             disclosure: None,
             disclosure_counts: DisclosureCounts::default(),
             observer: None,

@@ -85,10 +85,6 @@ impl Call {
         &self.epp().cache
     }
 
-    pub fn random<const N: usize>(&self) -> [u8; N] {
-        self.epp().random_bytes()
-    }
-
     pub fn has_scope(&self, scope: Permission) -> bool {
         self.caller.has_scope(scope)
     }

@@ -54,7 +54,7 @@ impl Call {
 
     pub fn page<T, K: Serialize>(&self, items: Vec<T>, next: Option<K>) -> Answer<Page<T>> {
         let seal = |key: K| {
-            self.with_list(|list| self.services().keys.seal(list, self.random(), &codec::encode(&key)))
+            self.with_list(|list| self.services().keys.seal(list, random::bytes(), &codec::encode(&key)))
         };
         let next = next.map(seal).transpose()?.map(|sealed| URL_SAFE_NO_PAD.encode(codec::encode(&sealed)));
         Ok(Success::ok(Page { items, next }))

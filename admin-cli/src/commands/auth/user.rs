@@ -24,9 +24,8 @@ use operations::{
 };
 use registry::{
     Refusal, Timestamp,
-    auth::{Role, TOTP_SECRET_LEN, TotpSecret},
+    auth::{Role, TotpSecret},
 };
-use ring::rand::{SecureRandom, SystemRandom};
 use std::{path::PathBuf, sync::Arc, time::SystemTime};
 
 const CREDENTIAL_COLUMNS: [&str; 3] = ["KIND", "OWNER", "COMMAND"];
@@ -238,7 +237,7 @@ impl UserCommand {
             UserCommand::Credentials(args) => credentials(target, &args).await,
             UserCommand::Password { name, reset_totp, source } => {
                 let chosen = source.choose()?;
-                let totp = reset_totp.then(generate_totp_secret).transpose()?;
+                let totp = reset_totp.then(generate_totp_secret);
                 let request =
                     SetUserCredentials { name, password: Some(chosen.password.clone()), code_secret: totp };
                 let secrets = GeneratedSecrets {
@@ -335,11 +334,8 @@ pub fn render_invitation(user: &str, reply: &operations::InvitationView) -> Stri
         .text()
 }
 
-fn generate_totp_secret() -> Result<Secret, CliError> {
-    let mut bytes = [0; TOTP_SECRET_LEN];
-    let filled = SystemRandom::new().fill(&mut bytes);
-    filled.map_err(|_| CliError::Failed("the system's random source failed".into()))?;
-    Ok(Secret::new(TotpSecret::new(bytes).to_base32()))
+fn generate_totp_secret() -> Secret {
+    Secret::new(TotpSecret::new(random::bytes()).to_base32())
 }
 
 impl AddUserArgs {
@@ -348,7 +344,7 @@ impl AddUserArgs {
         let chosen = uses_panel.then(|| self.source.choose()).transpose()?;
         let request = AddUser {
             password: chosen.as_ref().map(|chosen| chosen.password.clone()),
-            code_secret: uses_panel.then(generate_totp_secret).transpose()?,
+            code_secret: uses_panel.then(generate_totp_secret),
             ..self.request
         };
         let secrets = GeneratedSecrets {

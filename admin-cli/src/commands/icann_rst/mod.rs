@@ -20,7 +20,6 @@ use crate::{
 use clap::{Args, Subcommand, ValueEnum};
 use epp_client::command_xml::indented;
 use rdap::RdapArgs;
-use ring::rand::{SecureRandom, SystemRandom};
 use rst::{CONTACT_ELEMENTS, Finding, RstInputs, RstRegistrar, RstReport, Verdict};
 use std::{fmt::Write, net::SocketAddr, path::PathBuf};
 
@@ -288,7 +287,7 @@ impl RstArgs {
         }
 
         if let Some(url) = rdap {
-            let seed = self.seed.map_or_else(random_seed, Ok)?;
+            let seed = self.seed.unwrap_or_else(|| random::u64() >> 16);
             let report =
                 rst::run_rdap(&self.rdap_service.inputs(url, self.service.ca.clone(), &self.cases, seed)?);
             let complete = report.count(Verdict::Failed) == 0;
@@ -393,16 +392,9 @@ impl RstArgs {
             idn: self.idn.inputs()?,
             trademarks: self.trademarks.inputs()?,
             cases: self.cases.clone(),
-            seed: self.seed.map_or_else(random_seed, Ok)?,
+            seed: self.seed.unwrap_or_else(|| random::u64() >> 16),
         })
     }
-}
-
-fn random_seed() -> Result<u64, CliError> {
-    let mut bytes = [0; 8];
-    let filled = SystemRandom::new().fill(&mut bytes);
-    filled.map_err(|_| CliError::Failed("the system's random source failed".into()))?;
-    Ok(u64::from_be_bytes(bytes) >> 16)
 }
 
 /// A frame with a margin, so that none of its lines passes for one of the report.

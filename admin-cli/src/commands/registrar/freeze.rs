@@ -80,8 +80,7 @@ fn render_expiring(all: &[ExpiringDomain]) -> String {
 
 impl UnfreezeArgs {
     pub async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
-        let password =
-            (self.replace_credentials && !self.keep_credentials).then(password::generate).transpose()?;
+        let password = (self.replace_credentials && !self.keep_credentials).then(password::generate);
         let request = UnfreezeRegistrar { password, ..self.request };
         let secrets = GeneratedSecrets {
             password: request.password.as_ref().map(Secret::expose),

@@ -16,7 +16,6 @@ use crate::{
     },
 };
 use data_encoding::HEXLOWER;
-use ring::rand::{SecureRandom, SystemRandom};
 use std::{
     collections::BTreeMap,
     fmt, io,
@@ -63,9 +62,9 @@ pub fn init(file: &ClusterFile) -> Result<InitializedCluster, InitError> {
 
     let recovery_key = RecoveryKeyPair::generate().ok_or(InitError::NoRandomness)?;
     let manifest = new_manifest(file, &recovery_key)?;
-    let staging = StagingDir::open(&data_dir, &HEXLOWER.encode(&random_bytes::<8>()?))?;
+    let staging = StagingDir::open(&data_dir, &HEXLOWER.encode(&random::bytes::<8>()))?;
     let mut keys = SealingKeys::default();
-    keys.insert(1, random_bytes::<SECRET_LEN>()?);
+    keys.insert(1, random::bytes::<SECRET_LEN>());
     write_cluster_files(staging.dir(), &manifest, &BTreeMap::new(), &keys)?;
     let key_file =
         KeyFile { cluster_id: manifest.cluster_id.clone(), keys, recovery_key: Some(recovery_key) };
@@ -83,7 +82,7 @@ pub fn init(file: &ClusterFile) -> Result<InitializedCluster, InitError> {
 }
 
 fn new_manifest(file: &ClusterFile, recovery_key: &RecoveryKeyPair) -> Result<BootstrapManifest, InitError> {
-    let cluster_id = HEXLOWER.encode(&random_bytes::<16>()?);
+    let cluster_id = HEXLOWER.encode(&random::bytes::<16>());
     let node = file
         .nodes
         .iter()
@@ -176,12 +175,6 @@ pub(crate) fn peer_addresses(addresses: &NodeAddresses) -> Vec<IpAddr> {
 pub(crate) fn epp_addresses(addresses: &NodeAddresses) -> Option<Vec<IpAddr>> {
     let address = addresses.epp?.ip();
     Some(if address.is_unspecified() { Vec::new() } else { vec![address] })
-}
-
-pub(crate) fn random_bytes<const N: usize>() -> Result<[u8; N], InitError> {
-    let mut bytes = [0; N];
-    SystemRandom::new().fill(&mut bytes).map_err(|_| InitError::NoRandomness)?;
-    Ok(bytes)
 }
 
 pub(crate) fn write_pair(dir: &Path, certificate: &str, key: &str, pem: &PemPair) -> Result<(), InitError> {

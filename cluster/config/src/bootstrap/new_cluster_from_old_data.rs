@@ -8,7 +8,7 @@ use crate::{
     BootstrapManifest, ClusterFile, ConfigError, ConfiguredRole, InitError, InitializedCluster, JoinManifest,
     NodeAddress, NodeSpec, ProvisionError, SealingKeys,
     bootstrap::{
-        init::{random_bytes, write_cluster_files},
+        init::write_cluster_files,
         staging_dir::{StagingDir, create_private_dir},
     },
     config::file::edit_node_sections::{FileDraft, renumbered, without_sections},
@@ -54,7 +54,7 @@ impl Rebootstrap {
         let text = crate::bounded_read::read_text(config).map_err(|e| InitError::io(config, e))?;
         let data_dir = file.data_dir();
         ensure_absent(&data_dir, ["ca".to_owned(), "admin".to_owned()].iter())?;
-        let staging = StagingDir::open(&data_dir, &HEXLOWER.encode(&random_bytes::<8>()?))?;
+        let staging = StagingDir::open(&data_dir, &HEXLOWER.encode(&random::bytes::<8>()))?;
         create_private_dir(&staging.dir().join(DATA))?;
         Ok(Rebootstrap { file, text, staging, skipped: Vec::new(), revived: Vec::new(), is_dry_run: false })
     }
@@ -263,7 +263,7 @@ fn manifests(
     let (bootstrap_nodes, others): (BTreeMap<u64, NodeSpec>, BTreeMap<u64, NodeSpec>) =
         all.partition(|(id, _)| *id == first);
     let manifest = BootstrapManifest {
-        cluster_id: HEXLOWER.encode(&random_bytes::<16>()?),
+        cluster_id: HEXLOWER.encode(&random::bytes::<16>()),
         cluster_name: file.name.clone(),
         operator: None,
         recovery_key: None,

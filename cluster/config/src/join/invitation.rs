@@ -12,7 +12,7 @@ use crate::{
     BundleError, ClusterFile, InitError, NodeAddress, NodeBundle,
     bootstrap::{
         add_node::load_authority,
-        init::{epp_addresses, peer_addresses, random_bytes},
+        init::{epp_addresses, peer_addresses},
     },
     bounded_read::read_text,
     paths,
@@ -100,7 +100,7 @@ impl Invitation {
             }
             let token = JoinToken {
                 authority: sha256(bundle.credentials.authority()),
-                secret: random_bytes()?,
+                secret: random::bytes(),
                 address: address.clone(),
                 expires_s: unix_time() + lifetime.as_secs(),
                 node,
@@ -182,7 +182,7 @@ impl Invitation {
 
         if let Err(error) = self.hand_over(node, &mut caller) {
             channel::send_failure(&mut caller.stream, &error);
-            let next = JoinToken { secret: random_bytes()?, ..token };
+            let next = JoinToken { secret: random::bytes(), ..token };
             self.tokens.insert(node, next.clone());
             return Ok(InvitationEvent::Failed { error, next });
         }

@@ -18,7 +18,6 @@ use crate::{
     health::Readiness,
     jobs::Jobs,
     process,
-    random::random_u64,
 };
 use async_trait::async_trait;
 use backup::BackupManifest;
@@ -98,7 +97,7 @@ impl DrillRunner {
         host.clean_up()?;
         tasks.spawn(host.load.clone().run());
 
-        let drills = Arc::new(DrillRunner::new(Arc::new(host), random_u64()));
+        let drills = Arc::new(DrillRunner::new(Arc::new(host), random::u64()));
         // An edge has no records of drills.
         if file.nodes[&bundle.node].role.holds_keys() {
             tasks.spawn(drills.clone().watch_drills(jobs.job_registry.clone()));

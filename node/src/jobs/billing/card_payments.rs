@@ -4,7 +4,6 @@ use crate::{
     consensus::may_act_externally,
     fatal_error::FatalError,
     jobs::{JobError, Jobs},
-    random::random,
 };
 use config::ClusterFile;
 use job::{JobProgress, JobSpec};
@@ -115,7 +114,7 @@ impl Jobs {
         repository: &str,
     ) -> Result<(), JobError> {
         let keys = self.key_ring.keys().for_repository(repository);
-        let payment = transaction.to_card_payment(keys, random())?;
+        let payment = transaction.to_card_payment(keys, random::bytes())?;
 
         match self.submit(Command::CardPayment(Box::new(payment)), Actor::System).await? {
             Outcome::Done(_) | Outcome::Refused(Refusal::Exists { .. }) => Ok(()),

@@ -1,7 +1,6 @@
 //! Finds what a pass must change: contacts, passwords, reports, users' secrets and documents of disclosure requests
 //! that are encrypted with an older epoch, and authInfo whose epoch has ended.
 
-use crate::random::random;
 use registry::{
     ContactId, DisclosureId, DomainName, Timestamp,
     auth::{self, sign_in::SignIn},
@@ -172,7 +171,7 @@ pub(super) fn scan(
             for (scanned, item) in view.range(&CONTACT, (start, Bound::Unbounded)).enumerate() {
                 let (id, contact) = item?;
                 if !contact.is_sealed_with(goal.current) {
-                    match contact::reseal(keys, repository, &contact, random) {
+                    match contact::reseal(keys, repository, &contact, random::bytes) {
                         Ok(parts) => batch.contacts.push(ResealedContact { id, row: contact.row, parts }),
                         Err(error) => batch.record_failure(&format!("contact {}", contact.handle), error),
                     }
@@ -216,7 +215,7 @@ fn scan_former_contacts(
     for (scanned, item) in view.range(&FORMER_CONTACT, (start, Bound::Unbounded)).enumerate() {
         let (key, version) = item?;
         if version.sealed.epoch != goal.current {
-            match version.reseal(keys.for_repository(repository), random()) {
+            match version.reseal(keys.for_repository(repository), random::bytes()) {
                 Ok(sealed) => batch.former_contacts.push((key, sealed)),
                 Err(error) => batch.record_failure(&format!("a former version of {}", version.handle), error),
             }
@@ -244,7 +243,7 @@ fn scan_passwords(
             continue;
         }
         let handle = registrar::fold_handle(&found.handle);
-        match password_hash::reseal(keys, repository, &handle, random(), &found.password) {
+        match password_hash::reseal(keys, repository, &handle, random::bytes(), &found.password) {
             Ok(sealed) => {
                 batch.passwords.push(ResealedPassword { registrar: id, old: found.password, sealed });
             }
@@ -269,7 +268,7 @@ fn scan_users(
         if sealed.all(|sealed| sealed.epoch == goal.current) || batch.object_count() >= BATCH {
             continue;
         }
-        match auth::reseal(keys, repository, &found, [random(), random()]) {
+        match auth::reseal(keys, repository, &found, [random::bytes(), random::bytes()]) {
             Ok((password, code_secret)) => {
                 batch.users.push(ResealedUser { name, row: found.row, password, totp_secret: code_secret });
             }
@@ -279,7 +278,7 @@ fn scan_users(
 
     for item in view.range(&USER_SIGN_IN, ..) {
         let (name, old) = item?;
-        match old.reseal(keys.for_repository(repository), &name, goal.current, random) {
+        match old.reseal(keys.for_repository(repository), &name, goal.current, random::bytes) {
             Ok(Some(new)) if batch.object_count() < BATCH => batch.sign_ins.push((name, old, new)),
             Ok(_) => {}
             Err(error) => batch.record_failure(&format!("the e-mail address of {name}"), error),
@@ -290,7 +289,7 @@ fn scan_users(
         if found.secret.epoch == goal.current {
             continue;
         }
-        match zone::reseal_secret(keys, repository, &provider, random(), &found.secret) {
+        match zone::reseal_secret(keys, repository, &provider, random::bytes(), &found.secret) {
             Ok(sealed) => batch.providers.push(ResealedProvider { provider, old: found.secret, sealed }),
             Err(error) => batch.record_failure(&format!("the key of provider {provider}"), error),
         }
@@ -312,7 +311,7 @@ fn scan_reports(
     for (scanned, item) in view.range(&RESTORE_REPORT, (start, Bound::Unbounded)).enumerate() {
         let (domain, old) = item?;
         if old.epoch != goal.current {
-            match registry::domain::reseal_report(keys, repository, &domain, random(), &old) {
+            match registry::domain::reseal_report(keys, repository, &domain, random::bytes(), &old) {
                 Ok(sealed) => batch.reports.push(ResealedReport { domain: domain.clone(), old, sealed }),
                 Err(error) => batch.record_failure(&format!("the restore report of {domain}"), error),
             }
@@ -343,7 +342,7 @@ fn scan_values(
             let plain =
                 sealed_values::open(keys.for_repository(repository), &key, &old).map(zeroize::Zeroizing::new);
             match plain.and_then(|plain| {
-                sealed_values::seal(keys.for_repository(repository), &key, random(), &plain)
+                sealed_values::seal(keys.for_repository(repository), &key, random::bytes(), &plain)
             }) {
                 Ok(sealed) => batch.values.push(ResealedValue { key: key.clone(), old, sealed }),
                 Err(error) => batch.record_failure(&format!("{} {}", key.0, key.1), error),
@@ -374,7 +373,12 @@ fn scan_requests(
     let accounts = if after.is_none() { disclosure::list_accounts(view)? } else { Vec::new() };
     let older = accounts.into_iter().filter(|(_, account)| account.owner.epoch != goal.current);
     for (name, account) in older.take(BATCH / 2) {
-        match disclosure::reseal_account(keys.for_repository(repository), &name, random(), &account.owner) {
+        match disclosure::reseal_account(
+            keys.for_repository(repository),
+            &name,
+            random::bytes(),
+            &account.owner,
+        ) {
             Ok(sealed) => batch.requesters.push(ResealedRequester { name, old: account.owner, sealed }),
             Err(error) => batch.record_failure(&format!("the owner of the account {name}"), error),
         }
@@ -384,7 +388,7 @@ fn scan_requests(
     for (scanned, item) in view.range(&DISCLOSURE, (start, Bound::Unbounded)).enumerate() {
         let (number, request) = item?;
         if !request.documents.is_sealed_with(goal.current) {
-            match disclosure::reseal(keys.for_repository(repository), &request, random) {
+            match disclosure::reseal(keys.for_repository(repository), &request, random::bytes) {
                 Ok(documents) => {
                     batch.requests.push(ResealedDisclosure { number, old: request.documents, documents });
                 }

@@ -4,7 +4,6 @@ use super::{
     PassStats,
     scan::{BATCH, ReencryptGoal, ScanCursor, scan},
 };
-use crate::random::random;
 use registry::{
     Actor, Command, Outcome, Standalone, SvTrid, SvTridGenerator, Timestamp,
     auth::{self, Role, TOTP_SECRET_LEN, TotpSecret, UserAdd},
@@ -69,7 +68,8 @@ impl Fixture {
         }
         fixture.activate(1);
         let password =
-            password_hash::seal(&fixture.keys, "main", "alpha", [1; 16], random(), "alpha-secret").unwrap();
+            password_hash::seal(&fixture.keys, "main", "alpha", [1; 16], random::bytes(), "alpha-secret")
+                .unwrap();
         let profile = RegistrarProfile { name: "Alpha".into(), ..RegistrarProfile::default() };
         let handle = "Alpha".into();
         let certificate = None;
@@ -79,7 +79,8 @@ impl Fixture {
         fixture.run(Command::RegistrarCreate(Box::new(create)));
         let secret = TotpSecret::new([5; TOTP_SECRET_LEN]);
         let password =
-            auth::seal_password(&fixture.keys, "main", "ada", [1; 16], random(), "ada-long-secret").unwrap();
+            auth::seal_password(&fixture.keys, "main", "ada", [1; 16], random::bytes(), "ada-long-secret")
+                .unwrap();
         let codes = auth::seal_totp_secret(&fixture.keys, "main", "ada", [6; 12], &secret).unwrap();
         fixture.run(Command::UserAdd(Box::new(UserAdd {
             name: "ada".into(),
@@ -112,13 +113,13 @@ impl Fixture {
     }
 
     fn authinfo(&self) -> NewAuthInfo {
-        NewAuthInfo::for_import(&self.keys, random(), "2fooBAR-2fooBAR-2fooBAR").unwrap()
+        NewAuthInfo::for_import(&self.keys, random::bytes(), "2fooBAR-2fooBAR-2fooBAR").unwrap()
     }
 
     fn contact(&self, handle: &str) {
         let data = contact_data();
         let repository = repository::load(&self.view()).unwrap();
-        let data = PreparedContact::new(&self.keys, &repository, handle, random(), &data).unwrap();
+        let data = PreparedContact::new(&self.keys, &repository, handle, random::bytes(), &data).unwrap();
         let mut create = ContactCreate::new(handle.into(), data, self.authinfo());
         create.sponsor = Some("alpha".into());
         self.run(Command::ContactCreate(Box::new(create)));

@@ -1,9 +1,6 @@
 //! Encrypts the URLs that were stored in clear.
 
-use crate::{
-    jobs::{JobError, Jobs},
-    random::{random, random_u64},
-};
+use crate::jobs::{JobError, Jobs};
 use registry::{
     Actor, Command, Outcome,
     crypto::document::Document,
@@ -29,7 +26,8 @@ impl Jobs {
 
         let repository = repository::load(&view)?.name;
         let keys = self.key_ring.keys();
-        let url = Document::seal(keys.for_repository(&repository), random_u64(), random(), &endpoint.url)?;
+        let url =
+            Document::seal(keys.for_repository(&repository), random::u64(), random::bytes(), &endpoint.url)?;
         Ok(Some(WebhookSealUrl { registrar: endpoint.registrar, id: endpoint.id, url }))
     }
 }

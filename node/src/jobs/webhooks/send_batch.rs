@@ -1,7 +1,7 @@
 //! Sends the events of a batch one after the other, and reports the attempts in one command.
 
 use super::{NAME, Sender, find_batches::Batch, probes::FailedProbe};
-use crate::{consensus::may_act_externally, jobs::JobError, random::random, registry_clock};
+use crate::{consensus::may_act_externally, jobs::JobError, registry_clock};
 use http_client::{Addresses, Client, ClientOptions, Method, Response, header};
 use operations::{EventPayload, WebhookTarget, signature_header};
 use registry::{
@@ -175,7 +175,7 @@ impl Sender {
     /// `None` after the last attempt. Up to a tenth is added at random, so that retries don't come in waves.
     fn retry_time(&self, failed: Timestamp, earlier_attempts: u8) -> Option<Timestamp> {
         let pause = PAUSES_MS.get(usize::from(earlier_attempts))?;
-        let jitter = i64::from(u32::from_be_bytes(random())) % (pause / 10);
+        let jitter = i64::from(u32::from_be_bytes(random::bytes())) % (pause / 10);
         // Tests shorten the pauses under a name of their own, which leaves the job's deadline as it is.
         let speedup = self.jobs.job_registry.speedup(&format!("{NAME}-retry"));
         Some(failed.plus_ms((pause + jitter) / i64::from(speedup)))

@@ -122,8 +122,7 @@ pub async fn finish(ctx: &RequestContext, handle: &str, session: &str) -> Result
     if transaction.is_missing(&view)? {
         let repository = ctx.panel.cache.repository(&view)?;
         let keys = ctx.panel.services.keys.for_repository(&repository.name);
-        let payment =
-            transaction.to_card_payment(keys, ctx.panel.random_bytes()).map_err(PageError::internal)?;
+        let payment = transaction.to_card_payment(keys, random::bytes()).map_err(PageError::internal)?;
         if ctx.submit(Command::CardPayment(Box::new(payment)), Actor::System).await.is_err() {
             return Ok(pending);
         }

@@ -61,8 +61,8 @@ fn extension(phone: &Phone) -> Option<String> {
 }
 
 /// A handle that is almost certainly free: it has 50 random bits.
-pub fn new_handle(ctx: &RequestContext) -> String {
-    let bytes: [u8; 16] = ctx.panel.random_bytes();
+pub fn new_handle() -> String {
+    let bytes: [u8; 16] = random::bytes();
     let random = bytes[..10].iter().map(|byte| char::from(HANDLE_ALPHABET[usize::from(byte % 32)]));
     "C-".chars().chain(random).collect()
 }

@@ -459,7 +459,7 @@ pub async fn create(ctx: RequestContext) -> PageResult {
     let page = new_page(&ctx)?;
     let sponsor = sponsor_field::parse(&ctx).or_show(&page)?;
     let data = form::parse(&ctx, None).or_show(&page)?;
-    let handle = HandleForm::parse(&ctx)?.handle.unwrap_or_else(|| form::new_handle(&ctx));
+    let handle = HandleForm::parse(&ctx)?.handle.unwrap_or_else(form::new_handle);
 
     let next = match waiting_domain(&ctx)? {
         Some((name, _)) => {

@@ -104,7 +104,7 @@ async fn execute(
     let view = ctx.latest_view().await;
     let repository = ctx.panel.repository(&view)?;
     let keys = sealing_context(ctx, &repository);
-    let text = CollectionCode::format(ctx.panel.random_bytes());
+    let text = CollectionCode::format(random::bytes());
     let code = CollectionCode::hash(&text);
 
     let fields: Claims = body.fields.iter().copied().collect();
@@ -124,7 +124,7 @@ async fn execute(
         is_urgent: body.urgent,
         wants_secrecy: body.quiet,
     };
-    let nonces = [ctx.panel.random_bytes(), ctx.panel.random_bytes()];
+    let nonces = [random::bytes(), random::bytes()];
     let (command, application) = request.seal(keys, code, needed.as_ref(), nonces)?;
 
     match submit(ctx, Command::DisclosureSubmit(Box::new(command))).await? {

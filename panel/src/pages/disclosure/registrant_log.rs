@@ -119,8 +119,7 @@ pub async fn submit_objection(ctx: RequestContext) -> PageResult {
 
     let repository = ctx.panel.repository(&ctx.view)?;
     let keys = sealing_context(&ctx, &repository);
-    let seal =
-        |text| disclosure::seal(keys, &request.code, Paper::Objection, ctx.panel.random_bytes(), &text);
+    let seal = |text| disclosure::seal(keys, &request.code, Paper::Objection, random::bytes(), &text);
     let text = input.text.map(seal).transpose()?;
     let command = Command::DisclosureObjection(Box::new(DisclosureObjection { number, registrant, text }));
 

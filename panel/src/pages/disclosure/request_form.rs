@@ -191,9 +191,9 @@ pub async fn create(ctx: RequestContext) -> PageResult {
 
     let repository = ctx.panel.repository(&ctx.view)?;
     let keys = sealing_context(&ctx, &repository);
-    let text = CollectionCode::format(ctx.panel.random_bytes());
+    let text = CollectionCode::format(random::bytes());
     let code = CollectionCode::hash(&text);
-    let nonce = ctx.panel.random_bytes();
+    let nonce = random::bytes();
     let command = DisclosureSubmit {
         requester: Requester::Individual(disclosure::address_hash(keys, &application.email)?),
         name: name.to_string(),

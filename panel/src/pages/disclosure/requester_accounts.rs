@@ -65,7 +65,7 @@ impl FieldType for Token {
 fn offered_token(ctx: &RequestContext) -> String {
     match AccessForm::parse(ctx) {
         Ok(sent) => sent.token.expose().into(),
-        Err(_) => hex(&ctx.panel.random_bytes::<TOKEN_BYTES>()),
+        Err(_) => hex(&random::bytes::<TOKEN_BYTES>()),
     }
 }
 

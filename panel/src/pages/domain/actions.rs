@@ -131,7 +131,7 @@ form! {
             .only_if(action == DomainAction::Restore),
         overrule: Checkbox = "restore-overrule"
             => only_if(action == DomainAction::Restore && matches!(domain.stage, DomainStage::PendingDelete { .. })),
-        code: Optional = "transfer-code" => initial(new_authinfo(ctx))
+        code: Optional = "transfer-code" => initial(new_authinfo())
             .hint("transfer-new-code-hint")
             .only_if(action == DomainAction::SetAuthInfo),
         free: Checkbox = "waive-fee"
@@ -152,8 +152,8 @@ form! {
     }
 }
 
-pub fn new_authinfo(ctx: &RequestContext) -> String {
-    let bytes: [u8; 32] = ctx.panel.random_bytes();
+pub fn new_authinfo() -> String {
+    let bytes: [u8; 32] = random::bytes();
     let character = |byte: &u8| char::from(ALPHABET[usize::from(*byte) % ALPHABET.len()]);
     bytes[..AUTHINFO_LEN].iter().map(character).collect()
 }

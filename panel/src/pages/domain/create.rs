@@ -166,7 +166,7 @@ async fn details(
         Err(message) => return Ok(Err(message)),
         Ok(None) => {}
         Ok(Some(data)) => {
-            let handle = registrant.insert(contact::form::new_handle(ctx)).clone();
+            let handle = registrant.insert(contact::form::new_handle()).clone();
             let sponsor = Some(sponsor(ctx).to_owned()).filter(|handle| !handle.is_empty());
             before.push(
                 CreateContact { handle, data, sponsor }.prepare(&ctx.operation_context()?).await?.command,

@@ -59,8 +59,8 @@ pub async fn send(ctx: RequestContext) -> PageResult {
     ctx.panel.memory.message_throttle.ensure_admitted(ctx.peer)?;
 
     let repository = ctx.panel.repository(&ctx.view)?;
-    let id = u64::from_be_bytes(ctx.panel.random_bytes());
-    let nonce = ctx.panel.random_bytes();
+    let id = random::u64();
+    let nonce = random::bytes();
     let command = message.seal(sealing_context(&ctx, &repository), &name, id, nonce)?;
     if submit(&ctx, Command::RegistrantMessage(Box::new(command))).await?.is_err() {
         return invalid("domain");

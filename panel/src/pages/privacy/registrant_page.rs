@@ -95,8 +95,8 @@ pub async fn issue_authinfo(mut ctx: RequestContext) -> PageResult {
     };
 
     ctx.panel.memory.registrant_link_throttle.ensure_admitted(ctx.peer)?;
-    let code = pages::domain::new_authinfo(&ctx);
-    let authinfo = NewAuthInfo::new(&ctx.panel.services.keys, ctx.panel.random_bytes(), &code);
+    let code = pages::domain::new_authinfo();
+    let authinfo = NewAuthInfo::new(&ctx.panel.services.keys, random::bytes(), &code);
     let issue = AuthInfoIssue {
         name: name.clone(),
         registrant: registrant.id,

@@ -141,7 +141,7 @@ pub async fn unfreeze(ctx: RequestContext) -> PageResult {
     let UnfreezeForm { replace, reason } = UnfreezeForm::parse(&ctx)?;
 
     // These are 16 characters, the most that plain EPP can send (RFC 5730, pwType).
-    let password = replace.then(|| BASE64URL_NOPAD.encode(&ctx.panel.random_bytes::<12>()));
+    let password = replace.then(|| BASE64URL_NOPAD.encode(&random::bytes::<12>()));
     let text = ctx.t(if replace { "unfreeze-replaces" } else { "unfreeze-keeps" });
     let mut dialog =
         Dialog::new(page.title.clone(), ctx.t("registrar-unfreeze"), path(&handle)).explain(text);

@@ -75,7 +75,7 @@ pub async fn create(ctx: RequestContext) -> PageResult {
     let address = address(&ctx, &page, &input)?;
 
     // nobody learns this password; the registrar sets its own on the page Access
-    let unknown = || hex(&ctx.panel.random_bytes::<32>());
+    let unknown = || hex(&random::bytes::<32>());
     let registrar = CreateRegistrar {
         handle: input.handle,
         name: input.name,

@@ -55,8 +55,7 @@ pub fn parse(
         let build = move |service: &EppService, client: &LoggedInClient, repository: &Repository| {
             let authinfo = authinfo.hashed(service)?;
             ensure_within_limits(&data, None)?;
-            let prepared =
-                PreparedContact::new(&service.keys, repository, &handle, service.random_bytes(), &data)?;
+            let prepared = PreparedContact::new(&service.keys, repository, &handle, random::bytes(), &data)?;
             let proofs = extension.proofs(service, &client.repository, &handle)?;
             let create = ContactCreate { proofs, ..ContactCreate::new(handle, prepared, authinfo) };
             Ok(Command::ContactCreate(Box::new(create)))

@@ -158,8 +158,7 @@ impl Change {
         self.apply(&mut new);
         ensure_within_limits(&new, Some(&old))?;
         let repository = ctx.service.cache.repository(ctx.view)?;
-        let generate = || ctx.service.random_bytes();
-        Ok(Some(UpdatedContactData::new(keys, &repository, &found, &old, new, names_email, generate)?))
+        Ok(Some(UpdatedContactData::new(keys, &repository, &found, &old, new, names_email, random::bytes)?))
     }
 
     fn touches_data(&self) -> bool {

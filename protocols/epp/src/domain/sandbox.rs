@@ -79,7 +79,7 @@ fn offer(subject: CommandSubject, name: String) -> WriteCommand {
     let build = move |ctx: &ReadContext<'_>| {
         ensure_sandbox(ctx)?;
         let repository = ctx.service.cache.repository(ctx.view)?;
-        let offer = SandboxOffer::new(&ctx.service.keys, &repository, name, ctx.service.random_bytes())?;
+        let offer = SandboxOffer::new(&ctx.service.keys, &repository, name, random::bytes())?;
         Ok(Command::SandboxOffer(Box::new(offer)))
     };
     WriteCommand::compared(KIND, subject, build, |_| with_note(format!("its authInfo is {OFFER_AUTHINFO}")))

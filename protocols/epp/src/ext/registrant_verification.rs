@@ -89,9 +89,8 @@ impl RegistrantExtension {
         handle: &str,
     ) -> Result<Vec<Evidence>, SealError> {
         let proof = |parsed: &ParsedEvidence| {
-            let seal = |text: &String| {
-                seal_reference(&service.keys, repository, handle, service.random_bytes(), text)
-            };
+            let seal =
+                |text: &String| seal_reference(&service.keys, repository, handle, random::bytes(), text);
             Ok(Evidence {
                 claims: parsed.claims,
                 method: parsed.method,

@@ -435,8 +435,8 @@ impl<B: Backend> Session<B> {
         owner: &PasswordOwner,
         svtrid: SvTrid,
     ) -> Result<(), EppError> {
-        let salt = self.service.random_bytes();
-        let nonce = self.service.random_bytes();
+        let salt = random::bytes();
+        let nonce = random::bytes();
         let permit = self.service.passwords.acquire(self.peer.address.ip()).await?;
         let sealed = self.service.passwords.seal(
             permit,

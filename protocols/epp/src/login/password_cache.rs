@@ -18,7 +18,7 @@ use std::{
 use net::source_block;
 use parking_lot::Mutex;
 use registry::{RegistrarId, crypto::seal::Sealed};
-use ring::{digest::SHA256_OUTPUT_LEN, hmac, rand::SystemRandom};
+use ring::{digest::SHA256_OUTPUT_LEN, hmac};
 use tokio::{
     sync::OnceCell,
     time::{Instant, sleep},
@@ -77,8 +77,7 @@ struct Misses {
 
 impl PasswordCache {
     pub(crate) fn new() -> PasswordCache {
-        let key = hmac::Key::generate(hmac::HMAC_SHA256, &SystemRandom::new())
-            .expect("the operating system's random generator does not fail once it works");
+        let key = hmac::Key::new(hmac::HMAC_SHA256, &random::bytes::<SHA256_OUTPUT_LEN>());
         PasswordCache {
             key,
             entries: Mutex::default(),

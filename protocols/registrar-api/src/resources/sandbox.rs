@@ -77,7 +77,7 @@ async fn offer(call: Arc<Call>, input: TrialDomain) -> Answer<Offer> {
     call.set_object(&name);
     call.write(|view| {
         let repository = call.cache().repository(view)?;
-        let offer = SandboxOffer::new(&call.services().keys, &repository, name.clone(), call.random())?;
+        let offer = SandboxOffer::new(&call.services().keys, &repository, name.clone(), random::bytes())?;
         Ok(Command::SandboxOffer(Box::new(offer)))
     })
     .await?;

@@ -154,8 +154,8 @@ pub async fn verify_mark(
         verified.map_err(mark_refused)?;
 
     let keys = service.keys.for_repository(&repository.name);
-    let document_id = u64::from_be_bytes(service.random_bytes());
-    let document = Document::seal(keys, document_id, service.random_bytes(), &mark_xml);
+    let document_id = random::u64();
+    let document = Document::seal(keys, document_id, random::bytes(), &mark_xml);
     let document = document.map_err(|error| from_seal_error(&error))?;
     Ok(SignedMark { id, labels, not_before, not_after, certificate, document })
 }

@@ -85,7 +85,7 @@ impl Evidence {
         }
         let services = call.services();
         let seal = |text: &Word| {
-            contact::seal_reference(&services.keys, &services.repository, id, call.random(), &text.0)
+            contact::seal_reference(&services.keys, &services.repository, id, random::bytes(), &text.0)
         };
         let claims =
             self.claims.iter().map(|word| one_of("evidence.claims", word, &Claim::ALL, Claim::as_str));
@@ -124,7 +124,7 @@ impl NewContact {
         data.ensure_within_limits(None)?;
 
         let repository = call.cache().repository(view)?;
-        let prepared = PreparedContact::new(&call.services().keys, &repository, id, call.random(), &data)?;
+        let prepared = PreparedContact::new(&call.services().keys, &repository, id, random::bytes(), &data)?;
         let authinfo = call.hash_auth_info(self.auth_info.as_deref().unwrap_or_default())?;
         let proofs =
             self.evidence.iter().map(|evidence| evidence.seal(call, id)).collect::<Result<_, _>>()?;
@@ -183,7 +183,7 @@ impl ContactPatch {
         new.ensure_within_limits(Some(&old))?;
 
         let names_email = self.data.contains_key("email");
-        Ok(UpdatedContactData::new(keys, &repository, stored, &old, new, names_email, || call.random())?)
+        Ok(UpdatedContactData::new(keys, &repository, stored, &old, new, names_email, random::bytes)?)
     }
 }
 

@@ -114,6 +114,6 @@ impl RestoreReport {
             .at("report"));
         }
         let services = call.services();
-        Ok(seal_report(&services.keys, &services.repository, &call.object, call.random(), &text)?)
+        Ok(seal_report(&services.keys, &services.repository, &call.object, random::bytes(), &text)?)
     }
 }
