@@ -292,13 +292,16 @@ async fn main() -> ExitCode {
     let cli = match Box::pin(parse_arguments()).await {
         Ok(cli) => cli,
         Err(mut error) => {
-            guesses::keep_only_typos(&mut error);
-            let status = output::usage(&error);
             let words: Vec<String> =
                 std::env::args_os().skip(1).map(|word| word.to_string_lossy().into_owned()).collect();
-            if status != 0
-                && let Some(hint) = guesses::hint(&command_line(), &words)
-            {
+            let hint = if error.use_stderr() { guesses::hint(&command_line(), &words) } else { None };
+            if hint.is_some() {
+                // The parser goes by spelling alone: it takes `node` for `notice`.
+                error.remove(clap::error::ContextKind::SuggestedSubcommand);
+            }
+
+            let status = output::usage(&error);
+            if let Some(hint) = hint {
                 output::note(&hint);
             }
             return ExitCode::from(status);
