@@ -415,28 +415,10 @@ impl<'a> Section<'a> {
 
 /// Returns the known word that `word` probably misspells.
 fn nearest<'k>(word: &str, known: &[&'k str]) -> Option<&'k str> {
-    let (distance, near) = known.iter().map(|k| (edit_distance(word, k), *k)).min()?;
+    // No key is that long, and the time grows with the length.
+    let word: String = word.chars().take(64).collect();
+    let (distance, near) = known.iter().map(|k| (strsim::osa_distance(&word, k), *k)).min()?;
     (distance <= near.len().div_ceil(3)).then_some(near)
-}
-
-/// Counts the insertions, deletions, replacements and swaps of neighbours between two words (restricted edit distance).
-fn edit_distance(a: &str, b: &str) -> usize {
-    let a: Vec<char> = a.chars().take(64).collect();
-    let b: Vec<char> = b.chars().collect();
-    let mut rows = vec![(0..=b.len()).collect::<Vec<_>>()];
-    for i in 1..=a.len() {
-        let mut row = vec![i];
-        for j in 1..=b.len() {
-            let replaced = rows[i - 1][j - 1] + usize::from(a[i - 1] != b[j - 1]);
-            let mut min = replaced.min(rows[i - 1][j] + 1).min(row[j - 1] + 1);
-            if i > 1 && j > 1 && a[i - 1] == b[j - 2] && a[i - 2] == b[j - 1] {
-                min = min.min(rows[i - 2][j - 2] + 1);
-            }
-            row.push(min);
-        }
-        rows.push(row);
-    }
-    rows[a.len()][b.len()]
 }
 
 #[cfg(test)]

@@ -5,7 +5,8 @@ use super::{
     service_section,
 };
 use crate::RepositoryConfig;
-use std::fmt::{self, Display, Formatter, Write};
+use std::fmt::{self, Display, Formatter};
+use toml_writer::{ToTomlValue, TomlStringBuilder};
 
 pub(super) const HEADER: &str = "\
     # The nodes that bootstrap a cluster. `namingo-admin cluster init --config cluster.toml` creates their\n\
@@ -193,17 +194,5 @@ pub(super) fn key(f: &mut Formatter<'_>, name: &str, value: &str, comment: &str)
 
 /// Quotes a text as a TOML basic string.
 pub(super) fn quoted(text: &str) -> String {
-    let mut out = String::with_capacity(text.len() + 2);
-    out.push('"');
-    for c in text.chars() {
-        match c {
-            '"' | '\\' => out.extend(['\\', c]),
-            c if c.is_control() => {
-                let _ = write!(out, "\\u{:04X}", u32::from(c));
-            }
-            c => out.push(c),
-        }
-    }
-    out.push('"');
-    out
+    TomlStringBuilder::new(text).as_basic().to_toml_value()
 }
