@@ -60,7 +60,7 @@ fn draw(bars: &[(&str, Ratio)]) -> Result<String, std::fmt::Error> {
     );
     for (row, (label, ratio)) in (2..).zip(bars) {
         let y = row * ROW_HEIGHT;
-        let label = label.replace('&', "&amp;").replace('<', "&lt;");
+        let label = quick_xml::escape::escape(*label);
         let median = ratio.median_of_pairs;
         writeln!(svg, "<text x='10' y='{y}'>{label}</text>")?;
         writeln!(
@@ -96,7 +96,7 @@ mod tests {
     #[test]
     fn bars_are_to_scale_and_labels_stay_text() {
         let svg = draw(&[("<a> & b", Ratio { pairs: vec![0.4, 0.5, 2.0], median_of_pairs: 0.5 })]).unwrap();
-        for part in [">&lt;a> &amp; b<", "width='105'", "cx='840'", "M630 "] {
+        for part in [">&lt;a&gt; &amp; b<", "width='105'", "cx='840'", "M630 "] {
             assert!(svg.contains(part), "{part} in {svg}");
         }
     }

@@ -15,7 +15,7 @@ const COMMON: &str = "xmlns:cac=\"urn:oasis:names:specification:ubl:schema:xsd:C
 /// Escapes text for XML. Characters that XML can't contain become U+FFFD: old invoices may have them.
 fn escape(text: &str) -> String {
     let text = text.replace(|c| !is_xml_char(c), "\u{fffd}");
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
+    quick_xml::escape::escape(text).into_owned()
 }
 
 fn leaf(name: &str, text: &str) -> String {

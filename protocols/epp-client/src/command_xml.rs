@@ -9,18 +9,9 @@ pub fn namespace(object: &str) -> String {
 
 /// Escapes text for an element or an attribute. Characters that XML can't contain become U+FFFD.
 pub fn escape(text: &str) -> String {
-    let mut escaped = String::with_capacity(text.len());
-    for c in text.chars() {
-        match c {
-            '&' => escaped.push_str("&amp;"),
-            '<' => escaped.push_str("&lt;"),
-            '>' => escaped.push_str("&gt;"),
-            '"' => escaped.push_str("&quot;"),
-            '\t' | '\n' | '\r' | ' '..='\u{fffd}' | '\u{10000}'.. => escaped.push(c),
-            _ => escaped.push(char::REPLACEMENT_CHARACTER),
-        }
-    }
-    escaped
+    let is_xml_char = |c| matches!(c, '\t' | '\n' | '\r' | ' '..='\u{fffd}' | '\u{10000}'..);
+    let text = text.replace(|c: char| !is_xml_char(c), "\u{fffd}");
+    quick_xml::escape::escape(text).into_owned()
 }
 
 /// Writes one element for each value.

@@ -1,6 +1,7 @@
 //! The OpenAPI document as one page for people. It has no scripts, and loads nothing from other servers.
 
 use crate::{client_schemas::referenced_name, openapi, server::PREFIX};
+use quick_xml::escape::escape;
 use serde_json::Value;
 use std::{collections::BTreeMap, sync::LazyLock};
 
@@ -91,7 +92,7 @@ fn schema(name: &str, schema: &Value) -> String {
 fn content(message: &Value) -> String {
     let describe = |(media_type, content): (&String, &Value)| match referenced_name(&content["schema"]) {
         Some(_) => type_of(&content["schema"]),
-        None => escape(media_type),
+        None => escape(media_type).into_owned(),
     };
     entries(&message["content"]).map(describe).collect()
 }
@@ -128,10 +129,6 @@ fn text(value: &Value) -> String {
     parts
         .map(|(part, is_code)| if is_code { format!("<code>{part}</code>") } else { part.to_owned() })
         .collect()
-}
-
-fn escape(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
 }
 
 fn entries(value: &Value) -> impl Iterator<Item = (&String, &Value)> {

@@ -2,6 +2,7 @@
 
 use super::summary::{self, seconds};
 use operations::DrillReport;
+use quick_xml::escape::escape;
 use registry::cluster::drill_results::DrillVerdict;
 use std::fmt::{self, Write};
 
@@ -55,12 +56,12 @@ fn write_page(page: &mut String, report: &DrillReport) -> fmt::Result {
         report.write_gap_ms, report.writes, report.failed_writes
     )?;
     for finding in summary::findings(report) {
-        write!(page, "<p>{}</p>", escape(&finding))?;
+        write!(page, "<p>{}</p>", escape(finding))?;
     }
     if !report.nodes.is_empty() {
         write!(page, "<table><tr><th>{}", summary::NODE_COLUMNS.join("<th>"))?;
         for node in &report.nodes {
-            writeln!(page, "<tr><td>{}", summary::node_row(node).map(|cell| escape(&cell)).join("<td>"))?;
+            writeln!(page, "<tr><td>{}", summary::node_row(node).map(escape).join("<td>"))?;
         }
         write!(page, "</table><p>{}</p>", summary::METHOD)?;
     }
@@ -118,10 +119,6 @@ fn timeline(page: &mut String, report: &DrillReport) -> fmt::Result {
 
     page.push_str("</svg>");
     Ok(())
-}
-
-fn escape(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
 }
 
 #[cfg(test)]
