@@ -48,6 +48,7 @@ const MAY_USE: &[(&str, &[&str])] = &[
         &[
             "finance",
             "command-log",
+            "epp-client",
             "lgr",
             "mail",
             "net",

@@ -1,6 +1,8 @@
 //! Builds EPP documents.
 
 const EPP: &str = "urn:ietf:params:xml:ns:epp-1.0";
+/// Without a limit, a document of opening tags would grow with the square of its length.
+const INDENTS_MAX: usize = 20;
 
 /// The namespace of an object: `domain`, `host` or `contact`.
 pub fn namespace(object: &str) -> String {
@@ -46,23 +48,23 @@ pub fn indented(document: &str) -> String {
     let mut out = String::new();
     let mut depth = 0_usize;
     let mut is_open = false;
-    for part in document.split_inclusive('>') {
-        let (text, tag) = part.rsplit_once('<').map_or((part, ""), |(text, tag)| (text, tag));
-        let closes = tag.starts_with('/');
-        depth = depth.saturating_sub(usize::from(closes));
-        // An element with only text stays on one line.
-        let stays = closes && is_open;
-        if !stays && !out.is_empty() {
+    for piece in document.split_inclusive('>') {
+        let (text, tag) = piece.split_at(piece.find('<').unwrap_or(piece.len()));
+        let text = text.trim();
+        let closes = tag.starts_with("</");
+        if closes {
+            depth = depth.saturating_sub(1);
+        }
+        if text.is_empty() && !(closes && is_open) && !out.is_empty() {
             out.push('\n');
-            out.push_str(&"  ".repeat(depth));
+            out.push_str(&"  ".repeat(depth.min(INDENTS_MAX)));
         }
-        out.push_str(text.trim());
-        if !tag.is_empty() {
-            out.push('<');
-            out.push_str(tag);
+        out.push_str(text);
+        out.push_str(tag);
+        is_open = !closes && !tag.ends_with("/>") && !tag.starts_with("<?") && !tag.starts_with("<!");
+        if is_open {
+            depth += 1;
         }
-        is_open = !closes && !tag.ends_with("/>") && !tag.starts_with(['?', '!']);
-        depth += usize::from(is_open);
     }
     out
 }

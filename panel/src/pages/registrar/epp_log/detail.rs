@@ -40,7 +40,7 @@ pub fn card(ctx: &RequestContext, record: &CommandRecord) -> Card {
     let frames = [("sent", "epp-request", &record.sent), ("response", "epp-response", &record.response)];
     for (id, title, frame) in frames.into_iter().filter(|(.., frame)| !frame.is_empty()) {
         let title = ctx.t(title);
-        let text = indent_xml(frame);
+        let text = epp_client::command_xml::indented(frame);
         card = card.section(Section::Preformatted { id, title, text, hint: String::new() });
     }
     if record.sent.is_empty() { card } else { card.footer(ctx.t("sent-hint")) }
@@ -77,42 +77,4 @@ fn record_properties(ctx: &RequestContext, record: &CommandRecord) -> Section {
         properties.insert(0, Property::new(ctx.t("registrar"), registrar_link(ctx, &handle)));
     }
     Section::Properties(properties)
-}
-
-/// Puts each element of a frame on its own line, and indents it.
-fn indent_xml(frame: &str) -> String {
-    let mut out = String::new();
-    let mut depth = 0_usize;
-    let mut was_text = false;
-    for piece in frame.split_inclusive('>') {
-        let (text, tag) = piece.split_at(piece.find('<').unwrap_or(piece.len()));
-        let text = text.trim();
-        let closes = tag.starts_with("</");
-        if closes {
-            depth = depth.saturating_sub(1);
-        }
-        if text.is_empty() && !(closes && was_text) && !out.is_empty() {
-            out.push('\n');
-            out.push_str(&"  ".repeat(depth.min(20)));
-        }
-        out.push_str(text);
-        out.push_str(tag);
-        was_text = !closes && !tag.ends_with("/>") && !tag.starts_with("<?");
-        if was_text {
-            depth += 1;
-        }
-    }
-    out
-}
-
-#[cfg(test)]
-mod tests {
-    use super::indent_xml;
-
-    #[test]
-    fn indents_xml_frames() {
-        let frame = "<epp><command><renew><a:name>x.test</a:name><b/></renew></command></epp>";
-        let lines = "<epp>\n  <command>\n    <renew>\n      <a:name>x.test</a:name>\n      <b/>\n    </renew>\n  </command>\n</epp>";
-        assert_eq!(indent_xml(frame), lines);
-    }
 }
