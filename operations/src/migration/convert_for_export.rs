@@ -315,7 +315,7 @@ impl<'v> Exporter<'v> {
                     addresses: server.addresses.iter().map(ToString::to_string).collect(),
                 })
                 .collect(),
-            ds: found.ds.iter().filter(|_| !is_keyed).map(export_ds).collect(),
+            ds: found.ds.iter().filter(|_| !is_keyed).map(DsDataRecord::from).collect(),
             keys: found.keys.iter().filter(|_| is_keyed).map(export_key).collect(),
             rgp: self.rgp(found),
             // without a class, an import would take that of the premium list
@@ -396,15 +396,6 @@ fn export_transfer(info: TransferInfo) -> TransferRecord {
         requested: time(info.requested),
         action: time(info.action),
         expiry: info.expiry.map(time),
-    }
-}
-
-fn export_ds(ds: &registry::types::dnssec::Ds) -> DsDataRecord {
-    DsDataRecord {
-        key_tag: ds.key_tag,
-        algorithm: ds.algorithm,
-        digest_type: ds.digest_type,
-        digest: ds.digest_hex(),
     }
 }
 
