@@ -2,6 +2,7 @@
 
 use crate::output::one_line;
 use std::fmt::Write;
+use unicode_width::UnicodeWidthStr;
 
 /// Rows below a heading. Each column is as wide as its widest cell.
 pub fn columns<const N: usize>(heading: [&str; N], rows: &[[String; N]]) -> String {
@@ -12,7 +13,7 @@ pub fn columns<const N: usize>(heading: [&str; N], rows: &[[String; N]]) -> Stri
 pub fn table<R: AsRef<[String]>>(heading: &[&str], rows: &[R]) -> String {
     let width = |i: usize| {
         let cells = rows.iter().map(|row| row.as_ref()[i].as_str());
-        cells.chain([heading[i]]).map(|cell| one_line(cell).chars().count()).max().unwrap_or(0)
+        cells.chain([heading[i]]).map(|cell| one_line(cell).width()).max().unwrap_or(0)
     };
     let widths: Vec<usize> = (0..heading.len()).map(width).collect();
     let mut out = String::new();
@@ -26,7 +27,10 @@ pub fn table<R: AsRef<[String]>>(heading: &[&str], rows: &[R]) -> String {
 fn write_line<C: AsRef<str>>(out: &mut String, cells: &[C], widths: &[usize]) {
     let start = out.len();
     for (cell, width) in cells.iter().zip(widths) {
-        let _ = write!(out, "{:<width$}  ", one_line(cell.as_ref()));
+        // `format!` would pad by characters, but a terminal gives some of them two columns, and others none.
+        let text = one_line(cell.as_ref());
+        let padding = " ".repeat(width - text.width());
+        let _ = write!(out, "{text}{padding}  ");
     }
     out.truncate(start + out[start..].trim_end().len());
     out.push('\n');
@@ -88,6 +92,12 @@ mod tests {
     fn columns_are_aligned_without_trailing_spaces() {
         let rows = [["a".to_owned(), "äöü".to_owned()], ["long".to_owned(), String::new()]];
         assert_eq!(columns(["X", "Y"], &rows), "X     Y\na     äöü\nlong\n");
+    }
+
+    #[test]
+    fn wide_and_combining_characters_keep_columns_aligned() {
+        let rows = [["東京".to_owned(), "1".to_owned()], ["e\u{301}".to_owned(), "2".to_owned()]];
+        assert_eq!(columns(["X", "Y"], &rows), "X     Y\n東京  1\ne\u{301}     2\n");
     }
 
     #[test]
