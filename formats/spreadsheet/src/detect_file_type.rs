@@ -1,5 +1,6 @@
 //! Recognizes files that are not CSV by their first bytes.
 
+use infer::{Matcher, archive, doc, image, odf};
 use std::fmt;
 
 /// How much of a file tells its kind.
@@ -26,66 +27,60 @@ pub enum FileKind {
     Binary,
 }
 
-const SIGNATURES: [(&[u8], FileKind); 13] = [
-    (b"\x1f\x8b", FileKind::Gzip),
-    (b"PK\x05\x06", FileKind::Zip),
-    (b"\xd0\xcf\x11\xe0", FileKind::OldWorkbook),
-    (b"%PDF-", FileKind::Pdf),
-    (b"-----BEGIN PGP", FileKind::Pgp),
-    (b"\xfd7zXZ", FileKind::Compressed),
-    (b"\x28\xb5\x2f\xfd", FileKind::Compressed),
-    (b"7z\xbc\xaf", FileKind::Compressed),
-    (b"Rar!\x1a", FileKind::Compressed),
-    (b"SQLite format 3", FileKind::Sqlite),
-    (b"\x89PNG", FileKind::Binary),
-    // UTF-32
-    (b"\xff\xfe\0\0", FileKind::Binary),
-    (b"\0\0\xfe\xff", FileKind::Binary),
+/// The first that matches counts.
+const BINARY_KINDS: [(Matcher, FileKind); 13] = [
+    (archive::is_gz, FileKind::Gzip),
+    (odf::is_ods, FileKind::OpenDocument),
+    (is_workbook, FileKind::Workbook),
+    (archive::is_zip, FileKind::Zip),
+    (doc::is_doc, FileKind::OldWorkbook),
+    (archive::is_tar, FileKind::Tar),
+    (archive::is_bz2, FileKind::Compressed),
+    (archive::is_xz, FileKind::Compressed),
+    (archive::is_zst, FileKind::Compressed),
+    (archive::is_7z, FileKind::Compressed),
+    (archive::is_rar, FileKind::Compressed),
+    (archive::is_sqlite, FileKind::Sqlite),
+    (is_encrypted_message, FileKind::Pgp),
 ];
 
 /// What the file with these first bytes is. `None` means plain text. Give it a few kilobytes.
 pub fn file_kind(start: &[u8]) -> Option<FileKind> {
     let start = &start[..start.len().min(START_BYTES)];
-    let has = |part: &[u8]| start.windows(part.len()).any(|window| window == part);
-    let has_at = |at: usize, part: &[u8]| start.get(at..).is_some_and(|rest| rest.starts_with(part));
-
-    if let Some((_, kind)) = SIGNATURES.iter().find(|(signature, _)| start.starts_with(signature)) {
-        return Some(*kind);
-    }
-    if start.starts_with(b"PK\x03\x04") {
-        return Some(if has(b"opendocument") {
-            FileKind::OpenDocument
-        } else if has(b"xl/") || has(b"[Content_Types].xml") && !has(b"word/") {
-            FileKind::Workbook
-        } else {
-            FileKind::Zip
-        });
-    }
-    if has_at(0, b"BZh") && has_at(4, b"1AY&SY") {
-        return Some(FileKind::Compressed);
-    }
-    // After the first line, a cell can put any text at this place.
-    if (has_at(257, b"ustar\0") || has_at(257, b"ustar  \0")) && !start[..257].contains(&b'\n') {
-        return Some(FileKind::Tar);
-    }
-
     let text = decoding::preview(start);
     let text = text.trim_start();
+
+    // Text is not searched for signatures, because a cell can have one, such as `BZh` or `SQLi`.
     let first_line = text.split(['\n', '\r']).next().unwrap_or_default();
-    if first_line.contains(|c| matches!(c, '\0'..='\x08' | '\x0e'..='\x19')) {
-        // the packets that begin an encrypted message (RFC 9580, 4.2)
-        let is_pgp = matches!(start.first(), Some(0x84 | 0x85 | 0x8c | 0xc1 | 0xc3));
-        return Some(if is_pgp { FileKind::Pgp } else { FileKind::Binary });
+    let has_controls = first_line.contains(|c| matches!(c, '\0'..='\x08' | '\x0e'..='\x19'));
+    if has_controls || archive::is_zst(start) || image::is_png(start) {
+        let found = BINARY_KINDS.iter().find(|(is_kind, _)| is_kind(start));
+        return Some(found.map_or(FileKind::Binary, |(_, kind)| *kind));
     }
 
-    markup(&text.to_ascii_lowercase())
+    text_kind(&text.to_ascii_lowercase())
 }
 
-fn markup(text: &str) -> Option<FileKind> {
+/// `infer` knows a workbook only if its parts have a certain order.
+fn is_workbook(start: &[u8]) -> bool {
+    let has = |part: &[u8]| start.windows(part.len()).any(|window| window == part);
+    archive::is_zip(start) && (has(b"xl/") || has(b"[Content_Types].xml") && !has(b"word/"))
+}
+
+/// Whether it begins with one of the packets of RFC 9580, section 4.2, that can begin such a message.
+fn is_encrypted_message(start: &[u8]) -> bool {
+    matches!(start.first(), Some(0x84 | 0x85 | 0x8c | 0xc1 | 0xc3))
+}
+
+fn text_kind(text: &str) -> Option<FileKind> {
     let follows = |first: char, next: fn(char) -> bool| {
         text.strip_prefix(first).is_some_and(|rest| rest.trim_start().starts_with(next))
     };
-    if ["<!doctype html", "<html", "<table"].iter().any(|tag| text.starts_with(tag)) {
+    if text.starts_with("%pdf-") {
+        Some(FileKind::Pdf)
+    } else if text.starts_with("-----begin pgp") {
+        Some(FileKind::Pgp)
+    } else if ["<!doctype html", "<html", "<table"].iter().any(|tag| text.starts_with(tag)) {
         Some(FileKind::Html)
     } else if follows('<', |c| c.is_ascii_alphabetic() || matches!(c, '?' | '!')) {
         Some(FileKind::Xml)

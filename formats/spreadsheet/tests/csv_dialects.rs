@@ -110,13 +110,19 @@ fn names_other_file_types() {
         (b"%PDF-1.7", FileKind::Pdf),
         (b"[\n {\"a\": 1}]", FileKind::Json),
         (b"<!DOCTYPE html>", FileKind::Html),
-        (b"\xd0\xcf\x11\xe0\xa1", FileKind::OldWorkbook),
+        (b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1\0\0", FileKind::OldWorkbook),
+        (b"SQLite format 3\0", FileKind::Sqlite),
+        (b"\x28\xb5\x2f\xfd\x24\n", FileKind::Compressed),
+        (b"\x89PNG\r\n", FileKind::Binary),
+        (b"\xff\xfe\0\0a\0\0\0", FileKind::Binary),
         (b"\x85\x02\x0c\x03", FileKind::Pgp),
         (&[0; 100], FileKind::Binary),
     ] {
         assert_eq!(file_kind(bytes), Some(kind));
     }
-    assert_eq!(file_kind(b"[March]\nlabel,class"), None);
+    for text in ["[March]\nlabel,class", "SQLite\nMySQL", "BZh,class", "label,note\na,%PDF-"] {
+        assert_eq!(file_kind(text.as_bytes()), None, "{text}");
+    }
 }
 
 #[test]
