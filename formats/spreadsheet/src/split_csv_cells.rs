@@ -1,5 +1,5 @@
-//! Splits lines into cells (RFC 4180). Unlike most CSV parsers, it refuses quotes that don't match: one stray quote would
-//! otherwise swallow the rows after it.
+//! Splits lines into cells (RFC 4180). It refuses quotes that don't match. The crate `csv` doesn't: after one unclosed
+//! quote, it silently swallows the rows that follow.
 
 use crate::{
     Error, ROW_BYTES_MAX, TableSource,

@@ -3,6 +3,8 @@
 //!
 //! Connections are kept open, so that an election needs no handshakes. If the network silently drops a connection,
 //! missing acknowledgements reveal it, and it is replaced.
+//!
+//! The protocol is our own because gRPC would add a large dependency, and a second encoding beside the log's.
 
 mod certificate_recheck;
 mod client;

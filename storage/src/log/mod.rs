@@ -4,6 +4,8 @@
 //! All writes go through one queue, because their order matters. One writer makes the queued jobs durable in a single
 //! write. Readers see a write at once; its callback (`WriteCallback`) runs after the sync. After a failed write, every
 //! later operation fails until the process restarts. A full disk is not a failure: the writer waits for space.
+//!
+//! It has its own files because every write waits for it, and an append takes a fraction of the time of a redb transaction.
 
 mod durable_end;
 mod frame_format;

@@ -1,4 +1,6 @@
 //! Rows in memory, in one immutable ordered map per table. A batch makes a new memtable, which shares the rest.
+//!
+//! Commands don't write to redb, because its commit can take over 100 ms. `row_map` says why the maps are not trees.
 
 mod chunk;
 mod row_map;
