@@ -142,7 +142,8 @@ impl BulkWorkSpec {
             return Err(ApiError::bad_request("reviewed", "this position is in the future; review again"));
         }
         let own = context.actor().registrar();
-        let mut order = BulkStart { waives_fees, ..BulkStart::new(self.resolve(view, own)?, reviewed) };
+        let mut order = BulkStart::new(self.resolve(view, own)?, reviewed).with_newest_planning(view)?;
+        order.waives_fees = waives_fees;
         if let BulkWorkSpec::Undo { excluded_names, .. } = self {
             order.excluded_names = parse_excluded_names(excluded_names)?;
         }

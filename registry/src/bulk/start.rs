@@ -2,7 +2,7 @@
 
 use super::{BulkJob, BulkKind};
 use crate::{
-    DomainName, Refusal, RegistrarId, Reply, RuleError,
+    DomainName, Feature, Refusal, RegistrarId, Reply, RuleError,
     audit::selection::ChangeSelection,
     engine::{
         rule::{Rule, RuleContext},
@@ -10,7 +10,7 @@ use crate::{
     },
 };
 use serde::{Deserialize, Serialize};
-use storage::Read;
+use storage::{Read, StorageError};
 
 /// How many jobs of staff, and of each registrar, can run at a time.
 pub const RUNNING_MAX: u8 = 5;
@@ -33,6 +33,9 @@ pub struct BulkStart {
     /// Like `is_converging`, for taking changes back again that came back because their undo was undone.
     #[serde(with = "storage::Since::<7>")]
     pub repeats_undone: bool,
+    /// Like `is_converging`, for the changes at another registrar of a domain that staff have moved back from there.
+    #[serde(with = "storage::Since::<10>")]
+    pub follows_moves_back: bool,
 }
 
 /// The order is replicated: append only.
@@ -98,18 +101,26 @@ impl BulkWork {
 }
 
 impl BulkStart {
-    /// An order at the usual prices, planned in the newest way.
+    /// An order at the usual prices, planned in the newest way that every served level has.
     pub fn new(work: BulkWork, reviewed: u64) -> BulkStart {
         let is_undo = work.kind() == BulkKind::Undo;
         BulkStart {
             is_converging: is_undo,
             repeats_undone: is_undo,
+            follows_moves_back: false,
             work,
             reviewed,
             waives_fees: false,
             reason: String::new(),
             excluded_names: Vec::new(),
         }
+    }
+
+    /// Adds the planning that the cluster's feature level allows.
+    pub fn with_newest_planning(self, db: &impl Read) -> Result<BulkStart, StorageError> {
+        let follows_moves_back =
+            self.work.kind() == BulkKind::Undo && Feature::UndoFollowsMovesBack.is_on(db)?;
+        Ok(BulkStart { follows_moves_back, ..self })
     }
 
     /// Checks that a registrar orders only work on its own domains or on one of its bulk actions, at the usual prices.

@@ -285,6 +285,7 @@ features! {
     StaffRedirectNotices = 10, "The registrant gets a mail when staff change a domain's name servers outside of a case.";
     PublicEdges = 10, "An edge gets only the public rows.";
     OneDrillAtATime = 10, "A drill can't begin while another runs, and one that has ended stays so. It can end as not run.";
+    UndoFollowsMovesBack = 10, "An undo can take back the changes at another registrar of a domain that staff have moved back.";
     RecoveryKeys = 10, "A registry can have a recovery key, and `doctor` asks for one.";
     WiderPauses = 10,
         "A pause also moves the deadlines of contacts, of requests for registry locks and of referrals. An outage extends \

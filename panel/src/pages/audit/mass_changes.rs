@@ -126,7 +126,8 @@ fn groups(ctx: &RequestContext, alarm: &AlarmView) -> Result<Vec<ChangeGroup>, P
     let order = BulkStart::new(
         BulkWork::Undo { selection, excluded: Vec::new() },
         registry::view::log_index(&ctx.view),
-    );
+    )
+    .with_newest_planning(&ctx.view)?;
     let reader = ctx.registrar().map_or(Actor::System, Actor::Registrar);
     Ok(bulk::groups(&ctx.view, &order, &reader).map_err(operations::ApiError::from)?)
 }

@@ -72,6 +72,22 @@ impl ChangedObject {
         self.walk(view, (0, 0))?.find(|change| !change.as_ref().is_ok_and(|it| key <= it.key)).transpose()
     }
 
+    /// Whether any change before the row `key` is a wanted one.
+    pub(crate) fn has_change_before(
+        &self,
+        view: &View,
+        key: JournalKey,
+        is_wanted: impl Fn(&ObjectChange) -> bool,
+    ) -> Result<bool, StorageError> {
+        for change in self.walk(view, (0, 0))? {
+            let change = change?;
+            if change.key < key && is_wanted(&change) {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
     fn walk<'v>(&self, view: &'v View, since: JournalKey) -> Result<Changes<'v>, StorageError> {
         Ok(match self.kind {
             ObjectKind::Domain => changes_of(self.domain_chain(view)?, since, ChangeValues::Domain),

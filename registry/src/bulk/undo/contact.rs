@@ -54,7 +54,7 @@ impl Undo<'_> {
         let Some((id, now)) = contact::by_handle(self.planner.view, &self.plan.name)? else { return Ok(()) };
         let mut links = self.contact_links(changes);
         let ownership = |it: &ContactPrevious| (it.sponsor, it.statuses, it.transfer.flatten());
-        self.owned(&mut links, now.authinfo.is_some(), ownership);
+        self.owned(&mut links, 0, now.authinfo.is_some(), ownership);
         self.pending_transfer(&links, ownership, |_| Vec::new())?;
         if let Some((index, step)) =
             self.revert_secret(&links, ChangeType::ContactData, BulkField::ContactData)

@@ -2,7 +2,7 @@
 
 use super::{Undo, chain::Link, contact, sorted};
 use crate::{
-    ContactId, DomainName, TaskName,
+    CommandKind, ContactId, DomainName, RegistrarId, TaskName,
     audit::{
         history::{ChangeValues, ObjectChange},
         selection::ChangeType,
@@ -14,6 +14,7 @@ use crate::{
     domain::{self, Domain, DomainPrevious, DomainStage},
     types::epp_status::Status,
 };
+use std::collections::BTreeSet;
 
 type DomainLink = Link<DomainPrevious>;
 
@@ -26,6 +27,16 @@ fn is_deleted(values: &DomainPrevious) -> bool {
     values.stage.as_ref().is_some_and(DomainStage::is_deleted)
 }
 
+/// An undo that ran while the domain was at another registrar has left the changes from before that time.
+fn forget_undos_while_away(links: &mut [DomainLink], moved_back: usize, sponsor: RegistrarId) {
+    let (since_loss, older) = links.split_at_mut(moved_back);
+    let away = since_loss.iter().filter(|link| link.before.sponsor != Some(sponsor));
+    let jobs: BTreeSet<u64> = away.filter_map(|link| link.made_by).collect();
+    for link in older {
+        link.selected_by.retain(|job| !jobs.contains(job));
+    }
+}
+
 impl Undo<'_> {
     pub(super) fn domain(&mut self, changes: &[ObjectChange]) -> Result<(), PlanError> {
         let Ok(name) = DomainName::parse(&self.plan.name) else { return Ok(()) };
@@ -34,9 +45,11 @@ impl Undo<'_> {
             .links(changes, |values| if let ChangeValues::Domain(it) = values { Some(&**it) } else { None });
 
         self.blame_cancellations(&mut links);
+        let moved_back = self.links_since_loss(&links, now.sponsor)?;
+        forget_undos_while_away(&mut links, moved_back, now.sponsor);
 
         let ownership = |it: &DomainPrevious| (it.sponsor, it.statuses, it.transfer.flatten());
-        self.owned(&mut links, now.authinfo.is_some(), ownership);
+        self.owned(&mut links, moved_back, now.authinfo.is_some(), ownership);
         self.pending_transfer(&links, ownership, contact_ids)?;
         self.completed_transfers(&links, ownership, contact_ids)?;
 
@@ -50,6 +63,39 @@ impl Undo<'_> {
         };
         let is_new = changes.last().is_some_and(is_new);
         self.delegation(&mut links, &now, is_new)
+    }
+
+    /// How many of the newest links came after the domain had left `sponsor`. 0, unless staff have moved it back there.
+    fn links_since_loss(&self, links: &[DomainLink], sponsor: RegistrarId) -> Result<usize, PlanError> {
+        use CommandKind::{DomainCaseAct, DomainCaseOpen, DomainMove};
+        let order = self.planner.order;
+        if !order.follows_moves_back || self.planner.registrar.is_some() {
+            return Ok(0);
+        }
+
+        let is_own = |values: &DomainPrevious| values.sponsor == Some(sponsor);
+        let Some(back) = links.iter().find(|link| !is_own(&link.before)) else { return Ok(0) };
+        let is_move = matches!(back.command, Some(DomainMove | DomainCaseOpen | DomainCaseAct));
+        if !is_move || back.key.0 > order.reviewed {
+            return Ok(0);
+        }
+
+        let loss = links.iter().position(|link| link.key < back.key && is_own(&link.before));
+        // A move that is selected without the loss is the theft itself, and has to be listed.
+        if back.is_selected && !loss.is_some_and(|at| links[at].is_selected) {
+            return Ok(0);
+        }
+        if let Some(loss) = loss {
+            return Ok(loss);
+        }
+
+        // The selection may begin after the domain has left.
+        let was_own = |change: &ObjectChange| match &change.values {
+            ChangeValues::Domain(values) => values.before.as_ref().is_some_and(is_own),
+            _ => false,
+        };
+        let is_back = self.object.has_change_before(self.planner.view, back.key, was_own)?;
+        Ok(if is_back { links.len() } else { 0 })
     }
 
     /// A deletion at expiry is selected with the change that has cancelled the domain.

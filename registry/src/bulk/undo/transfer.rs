@@ -32,28 +32,18 @@ pub(super) fn is_pending(transfer: Option<Transfer>) -> bool {
     transfer.is_some_and(|it| it.status == TransferStatus::Pending)
 }
 
-/// How many of the newest links came after the object had left its present sponsor. 0, unless staff have moved it back.
-fn links_since_loss<P>(links: &[Link<P>], of: &impl Fn(&P) -> Ownership) -> usize {
-    let sponsor = links.first().and_then(|link| of(&link.after).0);
-    let Some(back) = links.iter().position(|link| of(&link.before).0 != sponsor) else { return 0 };
-    if links[back].command != Some(CommandKind::DomainMove) {
-        return 0;
-    }
-    links[back..].iter().position(|link| of(&link.before).0 == sponsor).map_or(0, |away| back + away)
-}
-
 impl Undo<'_> {
-    /// Undoes statuses and authInfo. Changes from the time of another sponsor are no longer selected then, unless staff
-    /// have moved the object back from there.
+    /// Undoes statuses and authInfo. Changes from the time of another sponsor are no longer selected then, except
+    /// among the newest `moved_back` links.
     pub(super) fn owned<P>(
         &mut self,
         links: &mut [Link<P>],
+        moved_back: usize,
         has_authinfo: bool,
         of: impl Fn(&P) -> Ownership,
     ) {
         let Some((sponsor, ..)) = links.first().map(|link| of(&link.after)) else { return };
         let mut undos = BTreeSet::new();
-        let moved_back = if self.planner.registrar.is_none() { links_since_loss(links, &of) } else { 0 };
         for link in links[moved_back..].iter_mut().rev().filter(|link| of(&link.before).0 != sponsor) {
             if link.is_selected {
                 self.plan.leave(BulkField::Transfer, LeftReason::Transferred);

@@ -123,7 +123,8 @@ fn balance(fixture: &Fixture) -> i64 {
 
 fn order(fixture: &Fixture, work: BulkWork) -> BulkStart {
     let view = fixture.view();
-    BulkStart { reason: "a mistake".into(), ..BulkStart::new(work, view.header().index) }
+    let order = BulkStart::new(work, view.header().index).with_newest_planning(&view).unwrap();
+    BulkStart { reason: "a mistake".into(), ..order }
 }
 
 fn undo_of(selection: ChangeSelection) -> BulkWork {
@@ -191,6 +192,7 @@ pub fn undo_all_of_alpha(reviewed: u64) -> Command {
         reason: String::new(),
         is_converging: false,
         repeats_undone: false,
+        follows_moves_back: false,
         excluded_names: Vec::new(),
     })
 }

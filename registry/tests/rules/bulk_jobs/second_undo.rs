@@ -91,22 +91,67 @@ fn a_transfer_with_the_registrants_authinfo_is_listed() {
     assert_eq!(undo_twice(&fixture), ["a.test transfer transferred", "b.test transfer transferred"]);
 }
 
-#[test]
-fn a_thiefs_changes_are_undone_once_the_domain_is_moved_back() {
-    let fixture = registry();
+fn lose_to_beta(fixture: &Fixture) {
     fixture.done(&ALPHA, edit_domain("a.test", |it| it.authinfo = Some(strong())));
-    fixture.advance(SECOND);
-    let since = Some(fixture.now());
     fixture.done(&BETA, request_transfer("a.test"));
     fixture.done(&ALPHA, transfer("a.test", TransferOp::Approve, AuthProof::Missing, None));
-    let honest = fixture.stored_domain("a.test").ds;
-    fixture.done(&BETA, set_ds("a.test", 666));
-    fixture.done(&staff(), Command::DomainMove(DomainMove { name: "a.test".into(), to: "alpha".into() }));
+}
 
-    let selection = ChangeSelection { since, registrar: BETA.registrar(), ..ChangeSelection::default() };
-    let work = BulkWork::Undo { selection, excluded: Vec::new() };
-    assert_eq!(run(&fixture, &staff(), order(&fixture, work)).1, NOTHING);
-    assert_eq!(fixture.stored_domain("a.test").ds, honest);
+fn move_to_alpha(fixture: &Fixture) {
+    fixture.done(&staff(), Command::DomainMove(DomainMove { name: "a.test".into(), to: "alpha".into() }));
+}
+
+/// The undo of all that a registrar, or anybody, does from now on.
+fn undo_from_now(fixture: &Fixture, registrar: Option<RegistrarId>) -> BulkWork {
+    fixture.advance(SECOND);
+    let selection = ChangeSelection { since: Some(fixture.now()), registrar, ..ChangeSelection::default() };
+    BulkWork::Undo { selection, excluded: Vec::new() }
+}
+
+#[test]
+fn a_thiefs_changes_are_undone_once_the_domain_is_moved_back() {
+    for begins_after_loss in [false, true] {
+        let fixture = registry();
+        let mut work = undo_from_now(&fixture, BETA.registrar());
+        lose_to_beta(&fixture);
+        if begins_after_loss {
+            work = undo_from_now(&fixture, BETA.registrar());
+        }
+        let honest = fixture.stored_domain("a.test").ds;
+        fixture.done(&BETA, set_ds("a.test", 666));
+        move_to_alpha(&fixture);
+
+        let old = BulkStart { follows_moves_back: false, ..order(&fixture, work.clone()) };
+        assert_eq!(run(&fixture, &staff(), old).1, ["a.test transfer transferred"]);
+        assert_eq!(run(&fixture, &staff(), order(&fixture, work)).1, NOTHING);
+        assert_eq!(fixture.stored_domain("a.test").ds, honest);
+    }
+}
+
+#[test]
+fn an_undo_after_the_move_back_takes_back_what_an_earlier_one_has_left() {
+    let fixture = registry();
+    let work = undo_from_now(&fixture, None);
+    fixture.done(&ALPHA, swap("a.test", NS0, EVIL));
+    lose_to_beta(&fixture);
+    fixture.done(&BETA, swap("a.test", EVIL, NS1));
+    run(&fixture, &staff(), order(&fixture, work.clone()));
+    assert!(delegation(&fixture, "a.test").contains(EVIL));
+
+    move_to_alpha(&fixture);
+    run(&fixture, &staff(), order(&fixture, work));
+    assert_eq!(delegation(&fixture, "a.test"), on(NS0));
+}
+
+#[test]
+fn a_selected_move_to_a_former_sponsor_is_listed() {
+    let fixture = registry();
+    lose_to_beta(&fixture);
+    let work = undo_from_now(&fixture, None);
+    move_to_alpha(&fixture);
+
+    let (_, left) = run(&fixture, &staff(), order(&fixture, work));
+    assert!(left.contains(&"a.test transfer transferred".to_owned()), "{left:?}");
 }
 
 #[test]
