@@ -8,7 +8,7 @@ use crate::{
 };
 use ipnet::IpNet;
 use registry::{
-    Command, DomainName, Refusal, Usage,
+    Command, DomainName, Refusal, Timestamp, Usage,
     auth::overrides::Override,
     billing::{Currency, Money},
     registrar,
@@ -71,6 +71,13 @@ pub enum Caveat {
         amount: Money,
     },
     ShortNotice(ShortNotice),
+    /// A price class has names, but no price for a create in this currency.
+    NotForSale {
+        class: String,
+        currency: Currency,
+        /// When its prices begin. `None`: it has none.
+        until: Option<Timestamp>,
+    },
     /// All the domains that use the host or contact.
     ReachesDomains(BTreeSet<DomainName>),
     /// The clIDs of their sponsors, if the domains are too many to list.
@@ -205,6 +212,15 @@ impl Display for Caveat {
                 network.broadcast()
             ),
             Caveat::ShortNotice(early) => write!(f, "This waives the notice period: {early}."),
+            Caveat::NotForSale { class, currency, until: Some(start) } => write!(
+                f,
+                "Names of the class {class} can't be registered in {currency} until its prices begin on {}.",
+                start.date()
+            ),
+            Caveat::NotForSale { class, currency, until: None } => write!(
+                f,
+                "Names of the class {class} can't be registered in {currency}: add its prices in {currency}."
+            ),
             Caveat::FundsHeld { registrar, amount } => {
                 write!(f, "This reserves {amount} of the funds of {registrar}.")
             }

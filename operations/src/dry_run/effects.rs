@@ -164,7 +164,7 @@ impl CommandDetails {
         if context.actor().is_operator() {
             caveats.extend(caveats::reach(view, command)?);
         }
-        caveats.extend(description.short_notice.map(Caveat::ShortNotice));
+        caveats.extend(description.caveats);
         if let [Effect::BulkJob(review)] = effects.as_slice() {
             caveats.extend_from_slice(&review.caveats);
         }

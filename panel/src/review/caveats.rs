@@ -104,6 +104,14 @@ pub(super) fn blocks(ctx: &RequestContext, caveat: &Caveat) -> Vec<Block> {
             };
             format!("{} {cause}", ctx.t("price-notice-waived"))
         }
+        Caveat::NotForSale { class, currency, until } => {
+            let args = [
+                ("class", class.as_str().into()),
+                ("currency", currency.to_string().into()),
+                ("date", until.map(|start| ctx.texts.date(start)).unwrap_or_default().into()),
+            ];
+            ctx.t_args(if until.is_some() { "review-not-for-sale-yet" } else { "review-not-for-sale" }, &args)
+        }
         Caveat::MissedDropFee(names) => {
             let names = Vec::from_iter(names.iter().map(DomainName::as_str));
             ctx.t_args("review-missed-drop-fee", &[("names", list(ctx, &names, names.len()).into())])

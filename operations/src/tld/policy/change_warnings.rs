@@ -1,7 +1,7 @@
 //! Warnings about a policy change: consequences that are easy to miss, who is notified, and what the change needs.
 
 use super::diff::pluralize;
-use crate::{Context, ShortNotice};
+use crate::{Caveat, Context, ShortNotice};
 use registry::{
     DomainName, RegistrarId, Timestamp,
     billing::{Buyer, Currency, PriceScope, PricedCommand, Promotion, STANDARD, SUNRISE},
@@ -136,7 +136,7 @@ pub(crate) fn unsellable_names(
     new: &Policy,
     growth: &BTreeMap<Box<str>, i64>,
     now: Timestamp,
-) -> Result<Vec<String>, StorageError> {
+) -> Result<Vec<Caveat>, StorageError> {
     let old = before.map(|tld| &tld.policy);
     let has_new_prices = old.is_none_or(|old| old.price != new.price || old.currencies != new.currencies);
     let is_affected = |class: &&str| has_new_prices || growth.get(*class).is_some_and(|names| *names > 0);
@@ -169,7 +169,7 @@ pub(crate) fn unsellable_names(
 }
 
 /// The warning if a class is not for sale in a currency now.
-fn sale_gap(policy: &Policy, class: &str, currency: Currency, now: Timestamp) -> Option<String> {
+fn sale_gap(policy: &Policy, class: &str, currency: Currency, now: Timestamp) -> Option<Caveat> {
     let buyer = Buyer::default();
     let is_sold = |at: &Timestamp| {
         policy.pricing(currency, &buyer, *at).total(class, PricedCommand::Create, 1).is_some()
@@ -178,17 +178,7 @@ fn sale_gap(policy: &Policy, class: &str, currency: Currency, now: Timestamp) ->
         return None;
     }
     let starts = policy.price.iter().filter_map(|row| row.from).filter(|from| *from > now);
-    Some(match starts.filter(is_sold).min() {
-        Some(start) => {
-            let day = start.date();
-            format!(
-                "Names of the class {class} can't be registered in {currency} until its prices begin on {day}."
-            )
-        }
-        None => format!(
-            "Names of the class {class} can't be registered in {currency}: add its prices in {currency}."
-        ),
-    })
+    Some(Caveat::NotForSale { class: class.to_owned(), currency, until: starts.filter(is_sold).min() })
 }
 
 /// Warns of the times before and between the phases of a launch. The TLD is open then, which is easy to overlook.

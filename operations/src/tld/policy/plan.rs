@@ -11,7 +11,7 @@ use super::{
     stage_long_lists, state_conflicts,
 };
 use crate::{
-    ApiError, Context, DateTime, FileDiagnostic, PolicyChange, PolicyFile, Query, ShortNotice, Workflow,
+    ApiError, Caveat, Context, DateTime, FileDiagnostic, PolicyChange, PolicyFile, Query, Workflow,
     context::scan,
     migration::import_dry_run::adoption_hint,
     read_policy,
@@ -168,7 +168,7 @@ pub struct PolicyPlan {
 pub(crate) struct PolicyDescription {
     pub changes: Vec<PolicyChange>,
     pub warnings: Vec<String>,
-    pub short_notice: Option<ShortNotice>,
+    pub caveats: Vec<Caveat>,
 }
 
 /// A file without errors, ready to be applied.
@@ -279,8 +279,9 @@ fn compare(
         labels.add(view, name.as_str(), label, [listed.get(label).unwrap_or(&unlisted), is])?;
     }
     let (tld_name, new) = policy.parts();
-    let PolicyDescription { changes, warnings, .. } =
+    let PolicyDescription { changes, mut warnings, caveats } =
         describe_policy(view, tld_name, new, labels, &tables.set, at)?;
+    warnings.extend(caveats.iter().map(ToString::to_string));
     let idn_tables = tables.counts(before);
     let failed_tests = icann_test_warnings::warnings(view, tld_name, new, new_roid_suffix(&command), at)?;
     let left_out = if changes.is_empty() { Vec::new() } else { inner::warnings(view, &command)? };
@@ -365,7 +366,7 @@ pub(crate) fn describe(
         DomainName::parse(name).ok().map(|name| tld::by_name(view, &name)).transpose()?.flatten()
     {
         let (_, early) = change_warnings::price_notices(view, &old.policy, policy)?;
-        description.short_notice = early;
+        description.caveats.extend(early.map(Caveat::ShortNotice));
     }
     description.warnings.extend(change_warnings::former_defaults(policy));
     description.warnings.extend(change_warnings::missing_mail(context, policy));
@@ -404,7 +405,6 @@ fn describe_policy(
         old.map(|old| change_warnings::hidden_price_increases(view, old, new, at))
             .transpose()?
             .unwrap_or_default(),
-        change_warnings::unsellable_names(view, before.as_ref(), new, &labels.class_growth, at)?,
         change_warnings::open_periods(new, at),
         change_warnings::unknown_phases(new, at),
         launch_timeline::warnings(old, new, at),
@@ -413,6 +413,7 @@ fn describe_policy(
         change_warnings::registered_own_names(view, &zone, old, new)?,
         Vec::from_iter(change_warnings::binding_prices(old, new)),
     ];
+    let caveats = change_warnings::unsellable_names(view, before.as_ref(), new, &labels.class_growth, at)?;
 
     let conflicts = old.map(|old| label_rule_conflicts::find(view, &zone, old, new, tables)).transpose()?;
     let changes = [
@@ -421,7 +422,7 @@ fn describe_policy(
         conflicts.unwrap_or_default(),
     ];
 
-    Ok(PolicyDescription { changes: changes.concat(), warnings: warnings.concat(), short_notice: None })
+    Ok(PolicyDescription { changes: changes.concat(), warnings: warnings.concat(), caveats })
 }
 
 /// Checks the ROID suffix. That of an existing TLD can't change, and a new TLD needs one.
