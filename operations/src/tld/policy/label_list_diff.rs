@@ -5,6 +5,7 @@ use crate::{PolicyChange, tld::release_warnings};
 use registry::{
     DomainName, domain,
     tld::{self, ListEntry, PolicyApply},
+    types::idn::both_forms,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use storage::{StorageError, View};
@@ -128,15 +129,15 @@ impl ListDiff {
             }
         }
         if was.kind.is_some() && is.kind.is_none() {
-            self.freed.add(NAMED_MAX, || label.to_owned());
+            self.freed.add(NAMED_MAX, || both_forms(label).into_owned());
             if let Some(name) = release_warnings::name_with_missed_drop_fee(view, tld, label)? {
-                self.missed_drop_fee.add(NAMED_MAX, || name.to_string());
+                self.missed_drop_fee.add(NAMED_MAX, || both_forms(name.as_str()).into_owned());
             }
         }
         if let Ok(name) = DomainName::parse(&format!("{label}.{tld}"))
             && domain::by_name(view, &name)?.is_some_and(|found| found.class != is.class)
         {
-            self.registered.add(NAMED_MAX, || label.to_owned());
+            self.registered.add(NAMED_MAX, || both_forms(label).into_owned());
         }
         Ok(())
     }

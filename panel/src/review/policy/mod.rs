@@ -16,6 +16,7 @@ use registry::{
     Command, DomainName,
     billing::PricedCommand,
     tld::{self, ChangeScope, DnsPolicy, KEYS, Policy, PolicyKey, ValueKind},
+    types::idn::unicode_name,
 };
 
 /// How many removed, changed and added rows of a list are shown, each.
@@ -100,7 +101,8 @@ fn change_rows(
     let codes = |rows: Vec<String>| if rows.is_empty() { None } else { Some(Inline::Codes(rows)) };
     let Some(key) = KEYS.iter().find(|key| key.name == change.key) else {
         // A list of names, or the names that conflict with the policy.
-        let after = Line::from(change.new.clone()).and(codes(listed));
+        let names = listed.iter().map(|row| with_unicode_label(row)).collect();
+        let after = Line::from(change.new.clone()).and(codes(names));
         let label = crate::field_changes::field_label(ctx, &change.key);
         return vec![ChangeRow {
             label,
@@ -132,6 +134,13 @@ fn change_rows(
     let (removed, added): (Vec<_>, Vec<_>) = listed.into_iter().partition(|row| row.starts_with('-'));
     let label = policy_keys::label(ctx, key);
     vec![ChangeRow { label, before: before.and(codes(removed)), after: after.and(codes(added)), applies }]
+}
+
+/// A row of a list of names, such as `+ bücher: class gold`. The rest of the row can be a user's note, and stays as it is.
+fn with_unicode_label(row: &str) -> String {
+    let Some((sign, rest)) = row.split_once(' ') else { return row.to_owned() };
+    let Some((label, entry)) = rest.split_once(": ") else { return row.to_owned() };
+    format!("{sign} {}: {entry}", unicode_name(label))
 }
 
 /// The id of each part's label, with its value.

@@ -177,6 +177,9 @@ async fn premium_names_keep_their_reservation_and_need_one_known_class() {
         assert!(refused.status == 422 && refused.text.contains(error), "{error}: {}", refused.text);
     }
 
+    let review = upload(&harness, "shop", "Domain,Price class\nbücher,gold\n").await;
+    assert_has(&review, &["+ bücher: class gold"]);
+
     let form = "/reserved?form=change";
     apply(user, fill(user, form, &[("name", "books.shop"), ("class", "gold")]).await).await;
     assert_has(&user.get("/reserved?kind=class").await, &["for the auction", "500.00 EUR"]);
