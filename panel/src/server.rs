@@ -54,7 +54,8 @@ const BULK_ROUTES: [&str; 7] =
     ["/bulk", "/bulk/transfer", "/bulk/portfolio", "/apply", "/apply-all", "/prove", "/back"];
 /// A node that is further behind may not know that a session has ended, so it accepts none.
 const LAG_MAX_MS: i64 = 30_000;
-/// The exception: staff watch this page when the cluster has no leader. Like `cluster status`, it shows no registry data.
+/// The exception: staff watch this page when the cluster has no leader. It then shows only what `cluster status` does,
+/// which a revoked credential also gets from such a node.
 const CLUSTER_PAGE: &str = "/cluster";
 
 const HTTP_LIMITS: HttpLimits = HttpLimits {
@@ -342,6 +343,8 @@ async fn build_context(
 
     if let Some(CurrentUser { user, session, token, .. }) = &current_user
         && session.wants_touch(user, now)
+        // Without a leader, each refresh of the cluster page would leave another command waiting.
+        && !is_behind(&view, now)
     {
         let command = Command::SessionTouch(auth::SessionTouch { user: user.name.clone(), token: *token });
         let panel = panel.clone();
@@ -391,7 +394,8 @@ async fn build_context(
     Ok(ctx)
 }
 
-fn is_behind(view: &View, now: Timestamp) -> bool {
+/// Whether this node may not know that a session has ended.
+pub fn is_behind(view: &View, now: Timestamp) -> bool {
     now.0 - view::state_time(view).0 > LAG_MAX_MS
 }
 

@@ -12,6 +12,7 @@ use crate::{
     page_response::PageResult,
     pages::{self, billing::account_statement},
     request_context::RequestContext,
+    server,
 };
 use operations::{ClusterStatus, ElectionRecord, MemberState, NodeProblem};
 use registry::{
@@ -254,8 +255,9 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let health = ctx.panel.services.control.prompt_cluster_status().await;
     let drills = drill_result::newest(&ctx)?;
     let mut page = live_page(&ctx, &health, drills.first());
-    // The rest asks every node for its jobs, and the backup location for its newest backup.
-    if ctx.query.get("part") == "live" {
+    // The rest asks every node for its jobs, and the backup location for its newest backup. It also has TLDs and the
+    // errors of jobs, which are not for a user who may have been removed.
+    if ctx.query.get("part") == "live" || server::is_behind(&ctx.view, ctx.panel.services.backend.now()) {
         return Ok(page.into());
     }
 

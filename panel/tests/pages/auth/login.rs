@@ -144,13 +144,17 @@ async fn a_node_that_is_out_of_date_says_so_and_ends_no_session() {
     assert_eq!(harness.get("", "/domains").await.status, 303);
     assert_eq!(harness.get("support", "/login").await.status, 200);
 
-    // Staff go on watching the cluster.
-    let live = harness.get("operator", "/cluster?part=live").await;
-    assert!(live.status == 200 && live.text.contains("data-live"), "{}", live.text);
+    // Staff go on watching the nodes, and see no more than that.
+    for url in ["/cluster", "/cluster?part=live"] {
+        let live = harness.get("operator", url).await;
+        assert!(live.status == 200 && live.text.contains("data-live"), "{}", live.text);
+        assert!(!live.text.contains("background-jobs"), "{}", live.text);
+    }
     assert_ne!(harness.get("alpha-owner", "/cluster").await.status, 200);
 
     harness.advance(0);
     assert_eq!(harness.get("support", "/domains").await.status, 200);
+    assert!(harness.get("operator", "/cluster").await.text.contains("background-jobs"));
 }
 
 #[tokio::test]
