@@ -25,6 +25,8 @@ const ID_FIELD: &str = "once";
 const ALREADY_SENT: &str = "already-sent";
 /// How many forms are remembered. One more replaces the oldest.
 const REMEMBERED_MAX: usize = 10_000;
+/// Anybody can send a form with a long URL, so a repeat leads to the first page instead of a longer destination.
+const DESTINATION_BYTES_MAX: usize = 1024;
 
 /// Where the repeat of a form leads. `None`: the form has done nothing. It is locked while the form is handled.
 type Destination = Mutex<Option<String>>;
@@ -138,7 +140,10 @@ impl Attempt<'_> {
 impl Drop for Attempt<'_> {
     fn drop(&mut self) {
         if self.ctx.log.has_acted() {
-            *self.destination = self.to.take();
+            let shorten = |to: String| {
+                if to.len() > DESTINATION_BYTES_MAX { format!("/?{ALREADY_SENT}=yes") } else { to }
+            };
+            *self.destination = self.to.take().map(shorten);
         }
 
         // The table and this attempt have a reference each. A further one is that of a repeat that waits.

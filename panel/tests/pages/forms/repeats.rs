@@ -34,6 +34,17 @@ async fn a_second_click_or_a_reload_opens_no_second_case() {
 }
 
 #[tokio::test]
+async fn a_node_remembers_no_long_url() {
+    let harness = Harness::new();
+    let id = new_id(&harness).await;
+    let url = format!("/abuse?padding={}", "x".repeat(2000));
+    let fields = [("urls", "alpha-name.test"), ("category", "spam"), ("text", "Spam"), ("once", id.as_str())];
+    assert_eq!(harness.post("", &url, &fields).await.status, 200);
+    assert_eq!(harness.post("", &url, &fields).await.location, "/?already-sent=yes");
+    assert_eq!(case_count(&harness), 1);
+}
+
+#[tokio::test]
 async fn a_form_is_not_repeated_after_a_lost_outcome_but_after_an_error() {
     let harness = Harness::new();
     let id = new_id(&harness).await;
