@@ -14,7 +14,9 @@ use crate::{
     request_context::RequestContext,
 };
 use operations::{Caveat, ShortNotice};
-use registry::{DomainName, audit::history::CommandPreview, auth::overrides::Override};
+use registry::{
+    DomainName, Timestamp, audit::history::CommandPreview, auth::overrides::Override, billing::Currency,
+};
 
 /// What staff override with some commands, each with the name of its object.
 pub(super) fn of_staff<'p>(
@@ -28,6 +30,20 @@ pub(super) fn of_staff<'p>(
 /// The rule that would stop a registrar, as a sentence.
 pub fn override_text(ctx: &RequestContext, rule: &Override) -> String {
     ctx.t_args(&format!("override-{}", rule.kind), &[("detail", rule.detail.as_str().into())])
+}
+
+fn not_for_sale_text(
+    ctx: &RequestContext,
+    class: &str,
+    currency: Currency,
+    until: Option<Timestamp>,
+) -> String {
+    let args = [
+        ("class", class.into()),
+        ("currency", currency.to_string().into()),
+        ("date", until.map(|start| ctx.texts.date(start)).unwrap_or_default().into()),
+    ];
+    ctx.t_args(if until.is_some() { "review-not-for-sale-yet" } else { "review-not-for-sale" }, &args)
 }
 
 pub(super) fn blocks(ctx: &RequestContext, caveat: &Caveat) -> Vec<Block> {
@@ -104,14 +120,7 @@ pub(super) fn blocks(ctx: &RequestContext, caveat: &Caveat) -> Vec<Block> {
             };
             format!("{} {cause}", ctx.t("price-notice-waived"))
         }
-        Caveat::NotForSale { class, currency, until } => {
-            let args = [
-                ("class", class.as_str().into()),
-                ("currency", currency.to_string().into()),
-                ("date", until.map(|start| ctx.texts.date(start)).unwrap_or_default().into()),
-            ];
-            ctx.t_args(if until.is_some() { "review-not-for-sale-yet" } else { "review-not-for-sale" }, &args)
-        }
+        Caveat::NotForSale { class, currency, until } => not_for_sale_text(ctx, class, *currency, *until),
         Caveat::MissedDropFee(names) => {
             let names = Vec::from_iter(names.iter().map(DomainName::as_str));
             ctx.t_args("review-missed-drop-fee", &[("names", list(ctx, &names, names.len()).into())])
