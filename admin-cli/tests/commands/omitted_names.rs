@@ -150,9 +150,7 @@ const COLUMNS: [(&str, &[&str]); 3] = [
     ("hosts", &["name", "roid", "created", "addresses"]),
     ("domains", &["name", "roid", "created", "expiry", "registrant", "name_servers", "statuses"]),
 ];
-/// The commas outnumber the empty cells at a row's end, so its width shows them even in the first row.
-const DAMAGES: [&str; 7] =
-    ["", "???", "#REF!", "a,b,c,d,e,f,g,h,i,j,k,l,m,n", "\"a\"b", "1900-13-45", "10.0.0.1"];
+const DAMAGES: [&str; 7] = ["", "???", "#REF!", "a,b", "\"a\"b", "1900-13-45", "10.0.0.1"];
 
 async fn valid_export() -> BTreeMap<&'static str, Table> {
     let mut contacts = "id,registrar,created,int_name,int_city,int_country,email\n".to_owned();
@@ -187,11 +185,13 @@ async fn damaged_cells_free_no_name_and_change_no_other_value() {
         let mut damaged = BTreeSet::new();
         for (name, columns) in COLUMNS {
             let mut table = valid[name].clone();
-            for _ in 0..10 {
-                let row = rng.index(table.rows.len());
+            for turn in (0..10).rev() {
+                // The first row always gets a stray comma, since no row above it shows the right width.
+                let row = if turn == 0 { 0 } else { rng.index(table.rows.len()) };
+                let damage = if turn == 0 { "a,b" } else { *rng.choose(&DAMAGES) };
                 let title = *rng.choose(columns);
                 let column = table.column(title);
-                table.rows[row][column] = (*rng.choose(&DAMAGES)).to_owned();
+                table.rows[row][column] = damage.to_owned();
                 damaged.insert((valid[name].rows[row][0].as_str(), title));
             }
             write(&node, &format!("files/{name}.csv"), &table.text());

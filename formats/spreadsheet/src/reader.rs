@@ -1,13 +1,16 @@
 //! The rows of a table, with their cells by column name.
 
 use crate::{
-    ColumnChoice, CsvRecord, CsvRecords, DateOrder, Error, NoticeEffect, TableLayout, TableNotice,
-    TableSource,
-    detect_header::{self, ColumnSlot, RowFormat},
+    ColumnChoice, CsvRecord, CsvRecords, DateOrder, Error, NoticeEffect, ROW_BYTES_MAX, TableLayout,
+    TableNotice, TableSource,
+    detect_header::{self, ColumnSlot, RowFormat, SAMPLE_LINES},
     expected_columns::{FORMULA_ERRORS, is_comment, is_null},
     split_csv_cells::{has_line_break, trim},
 };
-use std::{collections::BTreeMap, sync::Arc};
+use std::{
+    collections::{BTreeMap, VecDeque},
+    sync::Arc,
+};
 
 /// Something that can occur in many rows. It gets one notice, in this order.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -43,6 +46,9 @@ type PresentColumns = Arc<[(usize, &'static str)]>;
 /// Reads a table row by row. After an error that [is fatal](Error::is_fatal), it ends.
 pub struct TableReader<'a> {
     records: CsvRecords<'a>,
+    /// What comes before the next of the `records`.
+    ahead: VecDeque<Result<CsvRecord, Error>>,
+    has_ended: bool,
     layout: TableLayout,
     names: Vec<&'static str>,
     present: PresentColumns,
@@ -50,8 +56,8 @@ pub struct TableReader<'a> {
     /// The position of the column `escaped`.
     escaped_at: Option<usize>,
     is_sheet: bool,
-    /// The line and the number of cells of the first row.
-    first_row: Option<(u64, usize)>,
+    /// How many cells each row must have. Some programs end all rows but the header with a separator.
+    usual_cells: Option<usize>,
     notices: Vec<TableNotice>,
     /// Notices that many rows can cause, each with its first line and a count.
     repeated: BTreeMap<Recurring, (u64, u64)>,
@@ -128,13 +134,15 @@ impl<'a> TableReader<'a> {
         let escaped_at = format.slots.iter().position(|slot| *slot == ColumnSlot::Escaped);
         Ok(TableReader {
             records,
+            ahead: VecDeque::new(),
+            has_ended: false,
             layout,
             names,
             present,
             format,
             escaped_at,
             is_sheet,
-            first_row: None,
+            usual_cells: None,
             notices,
             repeated,
         })
@@ -269,11 +277,15 @@ impl<'a> TableReader<'a> {
         {
             return true;
         }
-        let is_header = !is_alone && record.cells.iter().map(|cell| trim(cell)).eq(self.header());
+        let is_header = !is_alone && self.is_header(record);
         if is_header {
             self.note(record.line, Recurring::RepeatedHeader);
         }
         is_header
+    }
+
+    fn is_header(&self, record: &CsvRecord) -> bool {
+        record.cells.iter().map(|cell| trim(cell)).eq(self.header())
     }
 
     fn allows_short_rows(&self) -> bool {
@@ -314,13 +326,19 @@ impl<'a> TableReader<'a> {
         // Empty cells beyond the header are harmless if all rows have them, or if the last column can't be empty.
         let ends_required = last.is_some_and(|last| self.layout.columns[last].is_required);
         if named > 0 && !self.is_sheet && !takes_rest && !ends_required {
-            let (first_line, first_count) = *self.first_row.get_or_insert((line, count));
-            if count.max(named) != first_count.max(named) {
+            let usual = self.usual_cells.unwrap_or_else(|| self.find_usual_cells(count));
+            self.usual_cells = Some(usual);
+            if count > usual {
+                let others = if usual == named { "the header has" } else { "other rows have" };
+                return mismatch(format!("{others} {usual}"), true);
+            }
+            // The rows that this puts in doubt are accepted already.
+            if count.max(named) < usual {
                 let message = format!(
-                    "the row has {count} cells, line {first_line} has {first_count}, and the header has {named}: put \
-                     quotes around a value that contains {separator:?}, or remove the extra cells"
+                    "this row has fewer cells than the {usual} of the rows above, whose values may be in the wrong \
+                     columns: put quotes around values that contain {separator:?}, or give all rows {named} cells"
                 );
-                return Err(Error::in_row(line, message));
+                return Err(Error::fatal(line, message));
             }
             if count > named {
                 self.note(line, Recurring::ExtraCells);
@@ -328,6 +346,29 @@ impl<'a> TableReader<'a> {
         }
 
         Ok(())
+    }
+
+    /// The first row's extra cells can come from a stray separator, so they count only if the next rows have them too.
+    fn find_usual_cells(&mut self, first_count: usize) -> usize {
+        let named = self.header().len();
+        if first_count <= named {
+            return named;
+        }
+
+        let mut bytes = 0;
+        while self.ahead.len() < SAMPLE_LINES && bytes < ROW_BYTES_MAX {
+            let Some(record) = self.records.next() else { break };
+            let cells = record.iter().flat_map(|record| &record.cells);
+            bytes += cells.map(|cell| cell.len() + size_of::<String>()).sum::<usize>();
+            self.ahead.push_back(record);
+        }
+
+        let is_row = |record: &&CsvRecord| {
+            let is_complete = record.cells.len() >= self.format.slots.len() || self.allows_short_rows();
+            is_complete && record.filled().next().is_some() && !self.is_header(record)
+        };
+        let fewest = self.ahead.iter().flatten().filter(is_row).map(|record| record.cells.len()).min();
+        fewest.unwrap_or(named).clamp(named, first_count)
     }
 
     fn value(&mut self, line: u64, column: usize, mut text: String, is_quoted: bool) -> Result<Value, Error> {
@@ -357,10 +398,13 @@ impl Iterator for TableReader<'_> {
     type Item = Result<TableRow, Error>;
 
     fn next(&mut self) -> Option<Result<TableRow, Error>> {
-        loop {
-            if let Some(row) = self.records.next()?.and_then(|record| self.row(record)).transpose() {
+        while !self.has_ended {
+            let record = self.ahead.pop_front().or_else(|| self.records.next())?;
+            if let Some(row) = record.and_then(|record| self.row(record)).transpose() {
+                self.has_ended = row.as_ref().is_err_and(|error| error.is_fatal);
                 return Some(row);
             }
         }
+        None
     }
 }

@@ -61,10 +61,24 @@ fn cells_in_the_wrong_column_are_refused() {
     check(
         "label,class,note\na,b,\nc,d,e,",
         &strict(),
-        &["2 a|b|", "! line 3: the row has 4 cells, line 2 has 3"],
+        &["2 a|b|", "! line 3: the row has 4 cells, and the header has 3"],
     );
     check("label,,class\na,x,b", &strict(), &["! line 2: column 2 has a value but no name"]);
     check("a,b,c,d", &loose(), &["! line 1: the row has 4 cells, and a row is label,class,note"]);
+}
+
+#[test]
+fn empty_cells_beyond_the_header_are_harmless_only_if_all_rows_have_them() {
+    let table = |rows: &str| format!("label,class,note\n{rows}");
+    let ignored = "? line 2: ignored empty cells beyond the last column";
+    check(table("a,b,c,\n,,\nd,e,,"), &strict(), &["2 a|b|c", "4 d|e|", ignored]);
+    let stray = "! line 2: the row has 4 cells, and the header has 3";
+    check(table("a,b,c,"), &strict(), &[stray]);
+    check(table("a,b,c,\nd,e,"), &strict(), &[stray, "3 d|e|"]);
+
+    let found = read(table(&("a,b,c,\n".repeat(60) + "d,e,\nf,g,h,")), &strict());
+    assert!(found[60].starts_with("! line 62: this row has fewer cells than the 4 of the rows above"));
+    assert!(found[61].starts_with(ignored), "{found:?}");
 }
 
 #[test]

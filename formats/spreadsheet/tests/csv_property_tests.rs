@@ -127,6 +127,24 @@ proptest! {
     }
 
     #[test]
+    fn a_stray_separator_costs_its_row_and_no_other(
+        mut has_stray in vec(any::<bool>(), 3..8),
+        intact in any::<proptest::sample::Index>(),
+        end in select(vec!["", ","]),
+    ) {
+        *intact.get_mut(&mut has_stray) = false;
+        let rows = has_stray.iter().map(|has_stray| format!("a,{},{end}", if *has_stray { "b,c" } else { "b" }));
+        let found = read(format!("label,class,note\n{}", Vec::from_iter(rows).join("\n")), &strict());
+        for (at, has_stray) in has_stray.into_iter().enumerate() {
+            if has_stray {
+                prop_assert!(found[at].contains("put quotes around a value"), "{:?}", found);
+            } else {
+                prop_assert_eq!(&found[at], &format!("{} a|b|", at + 2));
+            }
+        }
+    }
+
+    #[test]
     fn an_amount_reads_back_in_any_notation(cents in -99_999_999_999..99_999_999_999_i64, marks in select(vec![("", "."), ("", ","), (",", "."), (".", ","), (" ", ","), ("'", ".")])) {
         let digits = (cents.abs() / 100).to_string();
         let groups = Vec::from_iter(digits.as_bytes().rchunks(3).rev().map(|group| str::from_utf8(group).unwrap()));
