@@ -63,8 +63,10 @@ impl<'a> TableSource<'a> {
         match self.kind(layout.encoding)? {
             None => Ok((Lines::new(self, layout.encoding)?, Vec::new())),
             Some(FileKind::Workbook | FileKind::Zip) => {
-                let (text, notices) = xlsx_to_csv::read(self, layout)?;
-                Ok((Lines::from_sheet(text)?, notices))
+                let sheet = xlsx_to_csv::read(self, layout)?;
+                let mut lines = Lines::from_sheet(sheet.text)?;
+                lines.swapped_dates = sheet.swapped_dates;
+                Ok((lines, sheet.notices))
             }
             Some(kind) => Err(not_a_table(kind)),
         }
@@ -87,7 +89,14 @@ pub(crate) fn not_a_table(kind: FileKind) -> Error {
 pub fn to_text(bytes: &[u8], layout: &TableLayout) -> Result<(String, Vec<TableNotice>), Error> {
     match TableSource::bytes(bytes).kind(layout.encoding)? {
         None => Ok((decoding::decode(bytes, layout.encoding)?, Vec::new())),
-        Some(FileKind::Workbook | FileKind::Zip) => xlsx_to_csv::read(TableSource::bytes(bytes), layout),
+        Some(FileKind::Workbook | FileKind::Zip) => {
+            let sheet = xlsx_to_csv::read(TableSource::bytes(bytes), layout)?;
+            // Which columns count is not known yet. Of these tables, only a bank's has dates that do.
+            match sheet.swapped_dates.into_values().next() {
+                Some(error) if layout.has_money => Err(error),
+                _ => Ok((sheet.text, sheet.notices)),
+            }
+        }
         Some(kind) => Err(not_a_table(kind)),
     }
 }

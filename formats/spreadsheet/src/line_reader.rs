@@ -1,6 +1,6 @@
 //! Splits a text file at LF, CRLF and CR.
 
-use crate::{Error, ROW_BYTES_MAX, TableSource, input_source::Input};
+use crate::{Error, ROW_BYTES_MAX, TableSource, input_source::Input, swapped_dates::ColumnErrors};
 use decoding::{DecodeError, Encoding, TextReader};
 use std::{
     collections::VecDeque,
@@ -19,12 +19,19 @@ pub(crate) struct Lines<'a> {
     ahead: VecDeque<Line>,
     /// The text is a sheet of a workbook, written as CSV.
     pub is_sheet: bool,
+    pub swapped_dates: ColumnErrors,
 }
 
 impl<'a> Lines<'a> {
     pub fn new(source: TableSource<'a>, encoding: Option<Encoding>) -> Result<Lines<'a>, Error> {
         let input = decoding::reader(source.0, encoding)?;
-        Ok(Lines { input, count: 0, ahead: VecDeque::new(), is_sheet: false })
+        Ok(Lines {
+            input,
+            count: 0,
+            ahead: VecDeque::new(),
+            is_sheet: false,
+            swapped_dates: ColumnErrors::new(),
+        })
     }
 
     pub fn from_sheet(text: String) -> Result<Lines<'a>, Error> {

@@ -120,6 +120,9 @@ impl<'a> TableReader<'a> {
         let (mut lines, mut notices) = source.lines(layout)?;
         let format = detect_header::find(&mut lines, layout, &mut notices)?;
         let is_sheet = lines.is_sheet;
+        // The error takes the place of the first row, so that callers can still look at the header.
+        let mut swapped = std::mem::take(&mut lines.swapped_dates);
+        swapped.retain(|at, _| matches!(format.slots.get(*at), Some(ColumnSlot::Column(_))));
         let mut records = CsvRecords::lenient(lines, format.separator);
         // in another column, "#1042" can be a value
         records.skips_comments = layout.has_comments
@@ -134,7 +137,7 @@ impl<'a> TableReader<'a> {
         let escaped_at = format.slots.iter().position(|slot| *slot == ColumnSlot::Escaped);
         Ok(TableReader {
             records,
-            ahead: VecDeque::new(),
+            ahead: swapped.into_values().map(Err).collect(),
             has_ended: false,
             layout,
             names,

@@ -1,6 +1,11 @@
 //! The cells of a sheet as Excel shows them, in the form of CSV.
 
-use crate::{Error, TableNotice, detect_header::COLUMNS_MAX, error::quoted, swapped_dates::SwappedDates};
+use crate::{
+    Error,
+    detect_header::COLUMNS_MAX,
+    error::quoted,
+    swapped_dates::{ColumnErrors, SwappedDates},
+};
 use calamine::{DataRef, Dimensions, Style, Xlsx};
 use std::{
     collections::BTreeMap,
@@ -25,7 +30,7 @@ pub(crate) fn as_csv(
     name: &str,
     merges: &[Dimensions],
     bytes_max: usize,
-) -> Result<Option<(String, Vec<TableNotice>)>, Error> {
+) -> Result<Option<(String, ColumnErrors)>, Error> {
     let mut cells = workbook.worksheet_cells_reader(name).map_err(damaged)?;
     let zero_formats: Vec<_> = cells.styles().iter().map(zero_format).collect();
     let mut csv = SheetText { bytes_max, ..SheetText::default() };
@@ -61,8 +66,7 @@ pub(crate) fn as_csv(
     }
 
     csv.end_row();
-    let notices = dates.warnings().collect();
-    Ok(if csv.is_full() { None } else { Some((csv.text, notices)) })
+    Ok(if csv.is_full() { None } else { Some((csv.text, dates.errors())) })
 }
 
 #[derive(Default)]

@@ -1,11 +1,14 @@
-//! Notices dates that Excel has read in the wrong order.
+//! Finds dates that Excel has read in the wrong order.
 //!
 //! An Excel that expects the month first turns `03/04/2030` into 4 March, and leaves `25/04/2030` as text. So the column
-//! has texts with a day over 12, and date cells without one. Hand-typed dates can look the same, so nothing is changed.
+//! has texts with a day over 12, and date cells without one. Hand-typed dates can look the same, so the column is refused.
 
-use crate::{DateOrder, NoticeEffect, TableNotice, error::quoted, parse_table_time};
+use crate::{DateOrder, Error, error::quoted, parse_table_time};
 use jiff::civil::Date;
 use std::collections::BTreeMap;
+
+/// The refusal of each column that can't be read, by its position.
+pub(crate) type ColumnErrors = BTreeMap<usize, Error>;
 
 #[derive(Default)]
 pub(crate) struct SwappedDates(BTreeMap<u32, DateColumn>);
@@ -46,15 +49,16 @@ impl SwappedDates {
         }
     }
 
-    pub fn warnings(self) -> impl Iterator<Item = TableNotice> {
-        self.0.into_iter().filter(|(_, column)| !column.has_late_day).filter_map(|(at, column)| {
-            let warning = format!(
+    pub fn errors(self) -> ColumnErrors {
+        let error = |(at, column): (u32, DateColumn)| {
+            let message = format!(
                 "Excel may have swapped day and month in column {}: its date cells have no day over 12, and {} is \
-                 text. Check them, or use the file that Excel opened",
+                 text. Use the file that Excel opened, or check these dates and write them all as 2030-01-31",
                 at + 1,
                 column.text?
             );
-            Some(TableNotice::at(column.suspect?, NoticeEffect::Assumed, warning))
-        })
+            Some((at as usize, Error::fatal(column.suspect?, message)))
+        };
+        self.0.into_iter().filter(|(_, column)| !column.has_late_day).filter_map(error).collect()
     }
 }

@@ -7,6 +7,7 @@ use crate::{
     line_reader::Lines,
     same_word,
     sheet_cells::{as_csv, damaged},
+    swapped_dates::ColumnErrors,
 };
 use calamine::{Reader, SheetType, SheetVisible, Xlsx};
 use std::{
@@ -27,10 +28,7 @@ fn too_large(bytes_max: u64) -> Error {
 }
 
 /// The sheet that holds the table, with a line for each row. An error means that no single sheet does.
-pub(crate) fn read(
-    source: TableSource<'_>,
-    layout: &TableLayout,
-) -> Result<(String, Vec<TableNotice>), Error> {
+pub(crate) fn read(source: TableSource<'_>, layout: &TableLayout) -> Result<Sheet, Error> {
     choose(checked_sheets(source, layout)?, layout)
 }
 
@@ -125,11 +123,12 @@ fn check_archive(mut input: impl Read + Seek, bytes_max: u64) -> Result<Unpacked
 }
 
 #[derive(Default)]
-struct Sheet {
+pub(crate) struct Sheet {
     name: String,
     is_visible: bool,
-    text: String,
-    notices: Vec<TableNotice>,
+    pub text: String,
+    pub notices: Vec<TableNotice>,
+    pub swapped_dates: ColumnErrors,
 }
 
 /// The sheets that have values.
@@ -154,16 +153,18 @@ fn sheets(source: TableSource<'_>, size: Unpacked, layout: &TableLayout) -> Resu
         let rows = if layout.has_money { "only for their first row" } else { "for each of their rows" };
         let reading = format!("the value of merged cells counts {rows}");
 
-        let (text, mut notices) =
+        let (text, swapped_dates) =
             as_csv(&mut workbook, &sheet.name, filled, left)?.ok_or_else(|| too_large(size.bytes_max))?;
         let first_merge = merges.iter().map(|merge| u64::from(merge.start.0) + 1).min();
-        notices.extend(first_merge.map(|line| TableNotice::at(line, NoticeEffect::Assumed, reading)));
+        let notices =
+            Vec::from_iter(first_merge.map(|line| TableNotice::at(line, NoticeEffect::Assumed, reading)));
         left = left.saturating_sub(text.len());
         sheets.push(Sheet {
             name: sheet.name,
             is_visible: sheet.visible == SheetVisible::Visible,
             text,
             notices,
+            swapped_dates,
         });
     }
     sheets.retain(|sheet| !sheet.text.is_empty());
@@ -171,10 +172,9 @@ fn sheets(source: TableSource<'_>, size: Unpacked, layout: &TableLayout) -> Resu
 }
 
 /// The sheet with the layout's name, or else the only visible one with its header, or else the only visible one.
-fn choose(mut sheets: Vec<Sheet>, layout: &TableLayout) -> Result<(String, Vec<TableNotice>), Error> {
+fn choose(mut sheets: Vec<Sheet>, layout: &TableLayout) -> Result<Sheet, Error> {
     if sheets.len() <= 1 {
-        let sheet = sheets.pop().unwrap_or_default();
-        return Ok((sheet.text, sheet.notices));
+        return Ok(sheets.pop().unwrap_or_default());
     }
 
     let is_named = |sheet: &Sheet| layout.sheet.as_ref().is_some_and(|name| same_word(name, &sheet.name));
@@ -200,5 +200,5 @@ fn choose(mut sheets: Vec<Sheet>, layout: &TableLayout) -> Result<(String, Vec<T
     let mut sheet = sheets.remove(at);
     let message = format!("read the sheet {}, and ignored {}", quoted(&sheet.name), names(&sheets));
     sheet.notices.insert(0, TableNotice { line: None, effect: NoticeEffect::Assumed, subject: message });
-    Ok((sheet.text, sheet.notices))
+    Ok(sheet)
 }

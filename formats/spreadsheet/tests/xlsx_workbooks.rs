@@ -137,13 +137,17 @@ fn a_format_of_zeros_pads_whole_numbers() {
 }
 
 #[test]
-fn dates_that_excel_may_have_swapped_get_a_warning() {
-    let rows = [["a", "25/04/2030", "25/04/2030"], ["b", "1=47546", "1=47546"], ["c", "1=47546", "1=47598"]];
-    let expected = [
-        "2 a|25/04/2030|25/04/2030",
-        "3 b|2030-03-04|2030-03-04",
-        "4 c|2030-03-04|2030-04-25",
-        "? line 3: Excel may have swapped day and month in column 2",
-    ];
-    check(sheet_of(&rows, "0", &[]), &strict(), &expected);
+fn dates_that_excel_may_have_swapped_are_refused_where_they_count() {
+    let half_converted = sheet_of(&[["a", "b", "25/04/2030"], ["c", "d", "1=47546"]], "0", &[]);
+    let refusal = "! line 3: Excel may have swapped day and month in column 3";
+    check(&half_converted, &strict(), &[refusal]);
+    assert_eq!(spreadsheet::to_text(&half_converted, &strict().money()).unwrap_err().line, Some(3));
+
+    let without_dates = TableLayout::new([ColumnSpec::required("label")]).ignore_unknown_columns();
+    check(&half_converted, &without_dates, &["2 a||", "3 c||", "? line 1: ignored the columns"]);
+    spreadsheet::to_text(&half_converted, &without_dates).unwrap();
+
+    // A date cell with a day over 12 shows that Excel has read the day first.
+    let typed = sheet_of(&[["a", "b", "25/04/2030"], ["c", "d", "1=47546"], ["e", "f", "1=47598"]], "0", &[]);
+    check(typed, &strict(), &["2 a|b|25/04/2030", "3 c|d|2030-03-04", "4 e|f|2030-04-25"]);
 }
