@@ -133,6 +133,39 @@ async fn names_are_reserved_even_if_no_row_can_be_read() {
 }
 
 #[tokio::test]
+async fn a_deposit_reserves_the_names_of_shifted_rows_and_of_rows_without_a_parent() {
+    let node = start().await;
+    let domains = "D1-X,alpha,one.xa,2030-01-31T00:00:00Z\nD2-X,Alpha, Inc,shifted.xa,2030-01-31T00:00:00Z\n";
+    let tables = [
+        ("domain", "<rdeCsv:fRoid/><rdeCsv:fClID/><csvDomain:fName/><rdeCsv:fExDate/>", domains),
+        (
+            "domainStatuses",
+            "<csvDomain:fStatus/><csvDomain:fName/>",
+            "ok,one.xa\nok,orphan.xa\nok,,wide.xa\n",
+        ),
+        ("domainNameServers", "<csvDomain:fName/><csvHost:fName/>", "served.xa,ns.other.xa\n"),
+        ("domains", "<csvDomain:fName/>", "unknown.xa\n"),
+    ];
+    let spaces = ["rde", "rdeCsv", "csvDomain", "csvHost"];
+    let spaces = spaces.map(|space| format!(" xmlns:{space}='urn:ietf:params:xml:ns:{space}-1.0'")).concat();
+    let mut xml = format!("<rde:deposit type='FULL' id='1'{spaces}><rde:contents><csvDomain:contents>");
+    for (name, fields, rows) in tables {
+        let _ = write!(
+            xml,
+            "<rdeCsv:csv name='{name}'><rdeCsv:fields>{fields}</rdeCsv:fields>\
+             <rdeCsv:files><rdeCsv:file>{name}.csv</rdeCsv:file></rdeCsv:files></rdeCsv:csv>"
+        );
+        write(&node, &format!("files/{name}.csv"), rows);
+    }
+    write(&node, "files/deposit.xml", &(xml + "</csvDomain:contents></rde:contents></rde:deposit>"));
+    let output = import(&node, 1, "files").await;
+
+    let tables = export(&node).await;
+    assert_eq!(tables["domains"].keys(), ["one.xa"], "{output}");
+    assert_eq!(tables["reserved"].keys(), ["orphan.xa", "served.xa", "shifted.xa", "unknown.xa", "wide.xa"]);
+}
+
+#[tokio::test]
 async fn a_move_reserves_the_names_that_only_its_old_zone_has() {
     let node = start().await;
     write(&node, "files/domains.csv", "name,expiry,registrar\none.xa,2030-01-31,alpha\n");

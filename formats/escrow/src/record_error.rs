@@ -18,7 +18,7 @@ pub enum RecordError {
         "the row has {cells} cells, and the table {table} has {fields} fields: {}",
         width_remedy(*.cells > *.fields, *.separator)
     )]
-    RowWidth { table: String, cells: usize, fields: usize, separator: char },
+    RowWidth { table: String, cells: usize, fields: usize, separator: char, row_text: Box<str> },
 
     #[error("the column {0} is empty")]
     EmptyColumn(String),
@@ -86,7 +86,10 @@ impl RecordError {
     /// The object's name as it is written, or the whole row if its cells can't be told apart.
     pub fn text_with_name(&self) -> Option<&str> {
         match self {
-            RecordError::Object { name, .. } => Some(name),
+            RecordError::Object { name, inner } => match &**inner {
+                RecordError::RowWidth { row_text, .. } => Some(&**row_text),
+                _ => Some(name.as_str()),
+            },
             RecordError::Row(error) => error.row_text.as_deref(),
             _ => None,
         }

@@ -75,6 +75,8 @@ pub struct SourceReport {
     /// Losses come first.
     pub notices: Vec<SourceNotice>,
     pub census: Vec<CensusCount>,
+    /// The names in rows that belong to no object, each with its first row. Of a shifted row, it has all cells.
+    pub orphans: BTreeMap<String, FileLocation>,
 }
 
 impl SourceReport {
@@ -96,6 +98,7 @@ pub(crate) struct Diagnostics(Option<RefCell<Entries>>);
 struct Entries {
     notices: Vec<SourceNotice>,
     counts: BTreeMap<String, CensusCount>,
+    orphans: BTreeMap<String, FileLocation>,
 }
 
 impl Diagnostics {
@@ -167,6 +170,12 @@ impl Diagnostics {
         }
     }
 
+    /// See [`SourceReport::orphans`].
+    pub fn orphan(&self, text: String, location: FileLocation) {
+        let Some(entries) = &self.0 else { return };
+        entries.borrow_mut().orphans.entry(text).or_insert(location);
+    }
+
     /// Only the census calls this.
     pub fn found(&self, part: &str, count: u64) {
         self.count(part, |entry| entry.found += count);
@@ -190,10 +199,10 @@ impl Diagnostics {
     }
 
     pub fn finish(self, summary: SourceSummary) -> SourceReport {
-        let Entries { mut notices, counts } = self.0.unwrap_or_default().into_inner();
+        let Entries { mut notices, counts, orphans } = self.0.unwrap_or_default().into_inner();
         notices.sort_by_key(|notice| (!notice.is_loss, notice.kind));
         let census = counts.into_iter().map(|(part, entry)| CensusCount { part, ..entry }).collect();
-        SourceReport { summary, notices, census }
+        SourceReport { summary, notices, census, orphans }
     }
 }
 

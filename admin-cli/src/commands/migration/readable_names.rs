@@ -1,7 +1,7 @@
 //! The names that can still be read in a damaged cell or row.
 
 use crate::output::excerpt;
-use escrow::{RecordError, RecordKind, canonical_name};
+use escrow::{FileLocation, RecordError, RecordKind, canonical_name};
 use registry::{
     DomainName,
     types::domain_name::{LabelForm, label_form},
@@ -22,6 +22,12 @@ impl UnreadableName {
         let cause = excerpt(&error.to_string());
         let with_cause = |name| UnreadableName { name, cause: cause.clone() };
         names_in(text.unwrap_or_default()).map(with_cause).collect()
+    }
+
+    /// Those in a row that belongs to no object.
+    pub fn of_orphan(text: &str, location: &FileLocation) -> Vec<UnreadableName> {
+        let cause = format!("the row at {location} belongs to no object of the files");
+        names_in(text).map(|name| UnreadableName { name, cause: cause.clone() }).collect()
     }
 }
 

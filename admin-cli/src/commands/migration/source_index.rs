@@ -37,7 +37,7 @@ pub struct SourceIndex {
     /// Objects that can't be read or sent, contradict each other, or are announced and missing.
     pub lost: Vec<ImportFinding>,
     unreadable: BTreeSet<RecordKind>,
-    /// The names in the rows of domains and reserved names that can't be read.
+    /// The names in the rows of domains and reserved names that can't be read, and in rows without an object.
     pub unreadable_names: Vec<UnreadableName>,
     /// The names of the files' registrars, by clID in lower case.
     pub registrars: BTreeMap<String, String>,
@@ -96,6 +96,10 @@ impl SourceIndex {
             }
             Ok(())
         })?;
+
+        for (text, location) in &audit.orphans {
+            index.unreadable_names.extend(UnreadableName::of_orphan(text, location));
+        }
 
         let header = FileLocation { file: files.path.display().to_string().into(), line: 0 };
         for (kind, announced) in &audit.summary.counts {

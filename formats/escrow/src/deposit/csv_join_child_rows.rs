@@ -154,11 +154,10 @@ impl<'t> CsvJoin<'t> {
             let mut orphans: Vec<_> = orphans.collect();
             orphans.sort_by_cached_key(|row| row.location());
             for row in orphans {
-                log.lost(
-                    &row.location(),
+                row.report_lost(
                     format!("rows of the table {} that belong to no {kind}", row.table.name),
+                    log,
                 );
-                row.count_as_ignored(log);
             }
         }
         Ok(())
@@ -220,13 +219,11 @@ impl<'t> CsvJoin<'t> {
             rows::<SourceError>(table, log, |row| {
                 if table.is("idnLanguage") {
                     log.ignored(&row.location(), "references to IDN tables");
+                    row.count_as_ignored(log);
                 } else {
-                    log.lost(
-                        &row.location(),
-                        format!("rows of the table {}, which is not in RFC 9022", sanitize(&table.name)),
-                    );
+                    let name = sanitize(&table.name);
+                    row.report_lost(format!("rows of the table {name}, which is not in RFC 9022"), log);
                 }
-                row.count_as_ignored(log);
                 Ok(())
             })?;
         }

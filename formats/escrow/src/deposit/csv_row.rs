@@ -26,6 +26,9 @@ const IGNORED_FIELDS: [&str; 11] = [
     "fAcID",
 ];
 
+/// The fields that name a domain, or something below one. The first that a table has is what its rows are about.
+const NAME_FIELDS: [&str; 3] = ["csvDomain:fName", "csvNNDN:fAName", "csvHost:fName"];
+
 pub(super) struct Row<'t> {
     pub table: &'t CsvDefinition,
     file: &'t CsvFile,
@@ -111,7 +114,17 @@ impl Row<'_> {
         if cells == fields {
             return Ok(());
         }
-        Err(RecordError::RowWidth { table: sanitize(&table.name), cells, fields, separator: table.separator })
+        Err(RecordError::RowWidth {
+            table: sanitize(&table.name),
+            cells,
+            fields,
+            separator: table.separator,
+            row_text: self.joined().into(),
+        })
+    }
+
+    fn joined(&self) -> String {
+        Vec::from_iter((0..self.ends.len()).map(|index| self.cell(index))).join(" ")
     }
 
     /// Free text, whose spaces count. `None`: it is empty, or the file does not have the field.
@@ -164,6 +177,18 @@ impl Row<'_> {
 
     pub fn count_as_ignored(&self, log: &Diagnostics) {
         log.skipped(&file_name(&self.file.input.path), self.lines.into());
+    }
+
+    /// Reports a row that goes into no object, and the name that may be lost with it.
+    pub fn report_lost(&self, message: String, log: &Diagnostics) {
+        let location = self.location();
+        log.lost(&location, message);
+        self.count_as_ignored(log);
+
+        let Some(field) = NAME_FIELDS.into_iter().find(|field| self.table.has(field)) else { return };
+        let is_shifted = self.ends.len() != self.table.fields.len();
+        let text = if is_shifted { self.joined() } else { self.get(field).unwrap_or_default() };
+        log.orphan(text, location);
     }
 
     /// Reports the values that were not read.
