@@ -139,10 +139,24 @@ fn assert_full_reports_work(registry: &TestCluster, mix: &Mix) {
     }
 }
 
+/// Each node is asked by the `namingo-admin` of the other release.
+fn assert_statements_are_read(registry: &TestCluster, mix: &Mix) {
+    let file = registry.data_dir.join("statement.csv");
+    std::fs::write(&file, b"date,amount,currency,payer,description\n2027-01-04,7.00,EUR,M\xfcller,thanks\n")
+        .unwrap();
+    for (node, other_release) in [("1", &mix.minority), ("3", &mix.majority)] {
+        let mut command = Command::new(other_release.with_file_name("namingo-admin"));
+        command.arg("--data-dir").arg(&registry.data_dir).args(["--node", node, "billing", "import"]);
+        let output = command.arg(&file).args(["--encoding", "windows-1252", "--dry-run"]).output().unwrap();
+        assert!(String::from_utf8_lossy(&output.stdout).contains("Müller"), "{output:?}");
+    }
+}
+
 #[test]
 fn writes_are_forwarded_and_reads_are_fresh_while_a_node_goes_forward_and_back() {
     with_both_mixes(|registry, mix, load| {
         assert_full_reports_work(registry, mix);
+        assert_statements_are_read(registry, mix);
         for leader in [1, 3] {
             make_leader(registry, leader);
             assert_reads_are_fresh(registry, leader);

@@ -11,7 +11,9 @@ use crate::{
 use admin::{CallError, Client};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use clap::Args;
-use operations::{BankTransactionStatus, BankTransactionView, CsvChoices, ImportStatement};
+use finance::StatementFiles;
+use operations::{BankTransactionStatus, BankTransactionView, CsvChoices, ImportStatement, StatementFile};
+use registry::billing::BankCsvFormats;
 use std::path::PathBuf;
 
 #[derive(Debug, Args)]
@@ -38,14 +40,31 @@ impl ImportStatementArgs {
 
         let bytes = input::read_bytes(&self.file, finance::STATEMENT_BYTES_MAX as u64)?;
         let request = ImportStatement {
-            file: Some(STANDARD.encode(bytes)),
+            file: Some(STANDARD.encode(&bytes)),
             encoding: self.encoding.named.map(String::from),
             currency: self.currency.clone(),
             csv: self.csv.clone(),
             dry_run: self.dry_run,
             ..ImportStatement::default()
         };
-        let result = match client.call(&request).await {
+        let mut answer = client.call(&request).await;
+
+        // During an upgrade, the node can be one of 0.9.0, which takes only texts.
+        if let Err(CallError::Failed(failure)) = &answer
+            && failure.reason == "body"
+            && failure.message.contains("unknown field `file`")
+        {
+            let read = StatementFiles::read(&bytes, self.encoding.named, &BankCsvFormats::new())
+                .map_err(|error| invalid(&error))?;
+            let files = read.files.into_iter().map(|(name, statement)| StatementFile { name, statement });
+            let texts = ImportStatement { files: files.collect(), file: None, encoding: None, ..request };
+            answer = client.call(&texts).await;
+            if let Ok(result) = &mut answer {
+                result.notices.extend(read.notices);
+            }
+        }
+
+        let result = match answer {
             Err(CallError::Failed(failure)) if failure.reason == "statement" => {
                 return Err(invalid(&failure.message));
             }
