@@ -4,8 +4,17 @@ use crate::{
     run_cli::{RunOutput, run_ok, run_on},
     support::Node,
 };
+use decoding::Encoding;
 use escrow::{ObjectRecord, RecordSource, SourceError};
-use std::fs;
+use finance::{StatementFiles, StatementOptions};
+use operations::{ListKind, NameList};
+use registry::billing::BankCsvFormats;
+use std::{
+    fs,
+    io::{self, Cursor, Write},
+    path::Path,
+};
+use zip::{ZipArchive, ZipWriter, write::SimpleFileOptions};
 
 const POLICY: &str = r#"zone = "shop"
 currencies = ["EUR"]
@@ -286,7 +295,7 @@ async fn a_column_of_dates_is_the_same_in_every_table() {
         );
 
         let table = format!("date,amount,currency,text\n\"{first}\",1.00,EUR,a\n\"{second}\",2.00,EUR,b\n");
-        let statement = finance::parse_statement(&table, &finance::StatementOptions::default()).unwrap();
+        let statement = finance::parse_statement(&table, &StatementOptions::default()).unwrap();
         assert_eq!(
             Vec::from_iter(statement.lines.iter().map(|line| line.day.date())),
             expected,
@@ -302,4 +311,198 @@ async fn a_column_of_dates_is_the_same_in_every_table() {
         let newest = format!("reference,booked\nB{number},2026-12-28\nA{number},2026-12-03\n");
         assert!(booked.starts_with(&newest), "payments: {first}: {booked}");
     }
+}
+
+/// How a table is saved. Each differs from the plain one in one way.
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Spelling {
+    Plain,
+    Separator(&'static str),
+    DeclaredSeparator,
+    LineEnd(&'static str),
+    AllQuoted,
+    Utf8Mark,
+    Utf16Mark,
+    Utf16BigEndianMark,
+    NamedUtf16,
+    NamedCodePage,
+    Workbook,
+}
+
+impl Spelling {
+    const ALL: [Spelling; 14] = [
+        Spelling::Plain,
+        Spelling::Separator(";"),
+        Spelling::Separator("\t"),
+        Spelling::Separator("|"),
+        Spelling::DeclaredSeparator,
+        Spelling::LineEnd("\r\n"),
+        Spelling::LineEnd("\r"),
+        Spelling::AllQuoted,
+        Spelling::Utf8Mark,
+        Spelling::Utf16Mark,
+        Spelling::Utf16BigEndianMark,
+        Spelling::NamedUtf16,
+        Spelling::NamedCodePage,
+        Spelling::Workbook,
+    ];
+
+    /// What the user must name.
+    fn label(self) -> Option<&'static str> {
+        match self {
+            Spelling::NamedUtf16 => Some("utf-16"),
+            Spelling::NamedCodePage => Some("windows-1250"),
+            _ => None,
+        }
+    }
+
+    fn encoding(self) -> Option<Encoding> {
+        self.label().map(|label| label.parse().unwrap())
+    }
+
+    fn write<const N: usize>(self, rows: [[&str; N]; 3]) -> Vec<u8> {
+        let separator = match self {
+            Spelling::Separator(separator) => separator,
+            Spelling::DeclaredSeparator => ";",
+            _ => ",",
+        };
+        let end = if let Spelling::LineEnd(end) = self { end } else { "\n" };
+        let cell = |cell: &str| {
+            let has_quotes = self == Spelling::AllQuoted || cell.contains(separator) || cell.contains('"');
+            if has_quotes { format!("\"{}\"", cell.replace('"', "\"\"")) } else { cell.to_owned() }
+        };
+        let text = rows.map(|row| row.map(cell).join(separator) + end).concat();
+
+        let in_code_page = |c: char| match c {
+            'Ł' => 0xa3,
+            'ź' => 0x9f,
+            _ => u8::try_from(c).unwrap(),
+        };
+        let marked = format!("\u{feff}{text}");
+        match self {
+            Spelling::DeclaredSeparator => format!("sep=;\n{text}").into_bytes(),
+            Spelling::Utf8Mark => marked.into_bytes(),
+            Spelling::Utf16Mark => utf16(&text),
+            Spelling::Utf16BigEndianMark => marked.encode_utf16().flat_map(u16::to_be_bytes).collect(),
+            Spelling::NamedUtf16 => text.encode_utf16().flat_map(u16::to_le_bytes).collect(),
+            Spelling::NamedCodePage => text.chars().map(in_code_page).collect(),
+            Spelling::Workbook => workbook(rows),
+            _ => text.into_bytes(),
+        }
+    }
+}
+
+/// A sample workbook, with these rows in its only sheet.
+fn workbook<const N: usize>(rows: [[&str; N]; 3]) -> Vec<u8> {
+    let cell = |cell: &str| format!("<c t='inlineStr'><is><t>{cell}</t></is></c>");
+    let rows = rows.map(|row| format!("<row>{}</row>", row.map(cell).concat())).concat();
+    let sheet = format!("<worksheet><sheetData>{rows}</sheetData></worksheet>");
+
+    let sample = include_bytes!("../../../formats/spreadsheet/tests/data/premium.xlsx");
+    let mut old = ZipArchive::new(Cursor::new(&sample[..])).unwrap();
+    let mut new = ZipWriter::new(Cursor::new(Vec::new()));
+    let names: Vec<String> = old.file_names().map(|name| name.unwrap().into_owned()).collect();
+    for name in names {
+        new.start_file(name.as_str(), SimpleFileOptions::default()).unwrap();
+        if name == "xl/worksheets/sheet1.xml" {
+            new.write_all(sheet.as_bytes()).unwrap();
+        } else {
+            io::copy(&mut old.by_name(&name).unwrap(), &mut new).unwrap();
+        }
+    }
+    new.finish().unwrap().into_inner()
+}
+
+/// Values that need quotes in some spellings, and have letters that Windows-1252 lacks.
+const TEXTS: [&str; 2] = ["Łódź, Nowa; 7", "the \"Ł\" | 8"];
+
+/// The names of an import's contacts, sorted.
+fn contact_names(path: &Path, spelling: Spelling) -> Vec<String> {
+    let mut names = Vec::new();
+    let source = RecordSource::open_with_encoding(path, spelling.encoding()).unwrap();
+    let report = source.audit::<SourceError>(|found| {
+        if let ObjectRecord::Contact(contact) = found.object.unwrap() {
+            names.push(contact.postal[0].name.clone());
+        }
+        Ok(())
+    });
+    let report = report.unwrap();
+    assert_eq!(report.losses().count() + report.unbalanced().count(), 0, "{spelling:?}: {report:?}");
+    names.sort();
+    names
+}
+
+#[test]
+fn imports_read_a_table_the_same_in_each_spelling() {
+    let [first, second] = TEXTS;
+    let table = [
+        ["domain", "registrar", "expiry", "owner", "email"],
+        ["a.test", "alpha", "25/04/2030", first, "one@mail.example"],
+        ["b.test", "alpha", "03/04/2030", second, "two@mail.example"],
+    ];
+    for spelling in Spelling::ALL {
+        let folder = tempfile::tempdir().unwrap();
+        let sheet = folder.path().join(if spelling == Spelling::Workbook { "list.xlsx" } else { "list.csv" });
+        fs::write(&sheet, spelling.write(table)).unwrap();
+        assert_eq!(contact_names(&sheet, spelling), [second, first], "sheet: {spelling:?}");
+
+        // CoCCA exports no workbooks.
+        if spelling != Spelling::Workbook {
+            let folder = tempfile::tempdir().unwrap();
+            let rows = [
+                ["name", "registrar_id", "expiry_date", "registrant_name", "registrant_contact_id"],
+                ["a.test", "alpha", "25/04/2030", first, "one"],
+                ["b.test", "alpha", "03/04/2030", second, "two"],
+            ];
+            fs::write(folder.path().join("Domains.csv"), spelling.write(rows)).unwrap();
+            assert_eq!(contact_names(folder.path(), spelling), [second, first], "CoCCA: {spelling:?}");
+        }
+    }
+}
+
+#[test]
+fn statements_and_lists_of_names_are_the_same_in_each_spelling() {
+    let [first, second] = TEXTS;
+    for spelling in Spelling::ALL {
+        let file = spelling.write([
+            ["date", "amount", "currency", "description"],
+            ["2026-12-03", "1.00", "EUR", first],
+            ["2026-12-28", "2.00", "EUR", second],
+        ]);
+        let read = StatementFiles::read(&file, spelling.encoding(), &BankCsvFormats::new()).unwrap();
+        let statement = finance::parse_statement(&read.files[0].1, &StatementOptions::default()).unwrap();
+        let lines =
+            Vec::from_iter(statement.lines.iter().map(|line| format!("{} {}", line.money, line.text)));
+        assert_eq!(lines, [format!("1.00 EUR {first}"), format!("2.00 EUR {second}")], "bank: {spelling:?}");
+
+        let file = spelling.write([["domain", "note"], ["a.test", first], ["b.test", second]]);
+        let list = NameList::from_file(&file, spelling.encoding(), ListKind::Labels, None).unwrap();
+        assert_eq!(list.names, ["a.test", "b.test"], "names: {spelling:?}");
+    }
+}
+
+#[tokio::test]
+async fn payments_and_the_lists_of_a_policy_are_the_same_in_each_spelling() {
+    let node = with_account().await;
+    let [first, second] = TEXTS;
+    let payments = [
+        ["registrar", "amount", "currency", "reference"],
+        ["alpha", "1.00", "EUR", first],
+        ["alpha", "2.00", "EUR", second],
+    ];
+    assert_ends(&with_file(&node, PAY, Spelling::Plain.write(payments)).await, 0, &[]);
+    let reserved = [["label", "kind", "note"], ["nic", "operator", first], ["www", "blocked", second]];
+    let planned = plan(&node, "reserved", Spelling::Plain.write(reserved)).await;
+    assert_ends(&planned, 0, &["nic: reserved", first]);
+
+    for spelling in Spelling::ALL {
+        let options = Vec::from_iter(spelling.label().into_iter().flat_map(|label| ["--encoding", label]));
+        let paid = with_file(&node, &[PAY, &options[..]].concat(), spelling.write(payments)).await;
+        assert!(paid.out.contains("2 were there already"), "{spelling:?}: {}{}", paid.out, paid.err);
+
+        let command = [&["tld", "plan", "shop.toml"][..], &options[..]].concat();
+        let output = with_file(&node, &command, spelling.write(reserved)).await;
+        assert_eq!(added(&output), added(&planned), "{spelling:?}");
+    }
+    assert_eq!(entries(&node).await, [format!("1.00 {first}"), format!("2.00 {second}")]);
 }
