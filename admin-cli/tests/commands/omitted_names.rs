@@ -125,17 +125,19 @@ async fn names_are_reserved_even_if_no_row_can_be_read() {
     let rows = "alpha,never,date.xa\nalpha,2030-01-31,a@mail.xa,wide.xa\nalpha,#REF!,formula.xa\n\
                 \"al\"pha,2030-01-31,quote.xa\n";
     write(&node, "files/domains.csv", &format!("registrar,expiry,name\n{rows}"));
+    write(&node, "files/hosts.csv", "name,registrar,created\nns.host.xa,alpha,never\n");
     import(&node, 1, "files").await;
 
     let reserved = export(&node).await.remove("reserved").unwrap();
-    assert_eq!(reserved.keys(), ["date.xa", "formula.xa", "quote.xa", "wide.xa"]);
+    assert_eq!(reserved.keys(), ["date.xa", "formula.xa", "host.xa", "quote.xa", "wide.xa"]);
     assert!(reserved.cell("date.xa", "note").unwrap().contains("never"));
 }
 
 #[tokio::test]
 async fn a_deposit_reserves_the_names_of_shifted_rows_and_of_rows_without_a_parent() {
     let node = start().await;
-    let domains = "D1-X,alpha,one.xa,2030-01-31T00:00:00Z\nD2-X,Alpha, Inc,shifted.xa,2030-01-31T00:00:00Z\n";
+    let domains =
+        "D1-OLD,alpha,one.xa,2030-01-31T00:00:00Z\nD2-OLD,Alpha, Inc,shifted.xa,2030-01-31T00:00:00Z\n";
     let tables = [
         ("domain", "<rdeCsv:fRoid/><rdeCsv:fClID/><csvDomain:fName/><rdeCsv:fExDate/>", domains),
         (

@@ -15,10 +15,11 @@ pub struct UnreadableName {
 }
 
 impl UnreadableName {
-    /// Those in the row of a domain or a reserved name.
+    /// Those in the row of a domain, a host or a reserved name.
     pub fn all(kind: RecordKind, error: &RecordError) -> Vec<UnreadableName> {
-        let text =
-            error.text_with_name().filter(|_| matches!(kind, RecordKind::Domain | RecordKind::Reserved));
+        let text = error
+            .text_with_name()
+            .filter(|_| matches!(kind, RecordKind::Domain | RecordKind::Host | RecordKind::Reserved));
         let cause = excerpt(&error.to_string());
         let with_cause = |name| UnreadableName { name, cause: cause.clone() };
         names_in(text.unwrap_or_default()).map(with_cause).collect()

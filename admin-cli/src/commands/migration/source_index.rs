@@ -37,7 +37,7 @@ pub struct SourceIndex {
     /// Objects that can't be read or sent, contradict each other, or are announced and missing.
     pub lost: Vec<ImportFinding>,
     unreadable: BTreeSet<RecordKind>,
-    /// The names in the rows of domains and reserved names that can't be read, and in rows without an object.
+    /// The names in rows that can't be read, or that belong to no object.
     pub unreadable_names: Vec<UnreadableName>,
     /// The names of the files' registrars, by clID in lower case.
     pub registrars: BTreeMap<String, String>,
