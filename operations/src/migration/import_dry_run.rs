@@ -4,7 +4,7 @@ use super::{convert_for_import::Importer, import_batches::find_tlds, import_warn
 use crate::{ApiError, Context, Query, context::scan};
 use escrow::{ObjectRecord, RecordKind, RecordTime};
 use registry::{
-    DomainName, Feature, HostId, Refusal, RegistrarId, contact,
+    DomainName, HostId, Refusal, RegistrarId, contact,
     domain::{self, Domain},
     host,
     import::{self, DryRunResult, ImportItem},
@@ -162,7 +162,7 @@ impl Query for ListImportTlds {
                     name: name.to_string(),
                     has_host_attributes: tld.policy.hosts == HostModel::Attributes,
                     // ICANN's test of a deposit wants an address for each host in the TLD.
-                    has_optional_glue: !tld.policy.icann && Feature::ImportedGlueIsOptional.is_on(view)?,
+                    has_optional_glue: !tld.policy.icann && domain::is_imported_glue_optional(view)?,
                     renews_at_expiry: tld.policy.at_expiry == AtExpiry::Renew,
                     expired_hold_days: tld.policy.expired_hold_days,
                     currencies: tld

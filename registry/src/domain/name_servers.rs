@@ -17,7 +17,7 @@ use crate::{
 };
 use serde::{Deserialize, Serialize};
 use std::net::IpAddr;
-use storage::Read;
+use storage::{Read, StorageError};
 
 /// Name servers as requested. The order is replicated: append only.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -48,6 +48,11 @@ enum GlueRule {
     All,
     /// Only those at or below the domain that uses them.
     InDomain,
+}
+
+/// Whether an imported domain can use a name server in another domain that has no address.
+pub fn is_imported_glue_optional(db: &impl Read) -> Result<bool, StorageError> {
+    Feature::ImportedGlueIsOptional.is_on(db)
 }
 
 impl Domain {
@@ -81,8 +86,7 @@ impl Domain {
         policy: &Policy,
         imported: &NameServers,
     ) -> Result<(), RuleError> {
-        let glue =
-            if Feature::ImportedGlueIsOptional.is_on(db)? { GlueRule::InDomain } else { GlueRule::All };
+        let glue = if is_imported_glue_optional(db)? { GlueRule::InDomain } else { GlueRule::All };
         self.add_servers(db, domain_name, policy, imported, glue)
     }
 

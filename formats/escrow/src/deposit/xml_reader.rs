@@ -32,9 +32,11 @@ const OBJECT_BYTES_MAX: usize = 4 << 20;
 /// The namespaces from which RFC 9022 takes elements, besides its own.
 const BORROWED: [&str; 6] = ["domain", "host", "contact", "secDNS", "rgp", "epp"];
 
+type BufferedText = BufReader<TextReader<Box<dyn Read>>>;
+
 /// Reads an XML file from one element to the next.
 pub(super) struct XmlReader {
-    reader: NsReader<CountingReader<BufReader<TextReader<Box<dyn Read>>>>>,
+    reader: NsReader<CountingReader<BufferedText>>,
     buffer: Vec<u8>,
     count: ReadCounter,
     file: Arc<str>,

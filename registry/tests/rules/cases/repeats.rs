@@ -18,10 +18,10 @@ fn is_unchanged(fixture: &Fixture, command: &Command) -> bool {
 }
 
 #[track_caller]
-fn assert_changes_once(fixture: &Fixture, command: Command) {
-    assert!(!is_unchanged(fixture, &command), "before {command:?}");
+fn assert_changes_once(fixture: &Fixture, command: &Command) {
+    assert!(!is_unchanged(fixture, command), "before {command:?}");
     fixture.done(&operator().with_reason("the first time"), command.clone());
-    assert!(is_unchanged(fixture, &command), "after {command:?}");
+    assert!(is_unchanged(fixture, command), "after {command:?}");
 }
 
 #[test]
@@ -41,22 +41,22 @@ fn a_step_that_a_case_has_taken_changes_nothing() {
 
     assert_changes_once(
         &fixture,
-        Command::DomainCasesMerge(DomainCasesMerge { numbers: [3].into(), into: 1 }),
+        &Command::DomainCasesMerge(DomainCasesMerge { numbers: [3].into(), into: 1 }),
     );
-    assert_changes_once(&fixture, act(1, CaseAction::Deadline { due: fixture.now().plus_ms(DAY) }));
-    assert_changes_once(&fixture, measure(1, Measure::Hold));
+    assert_changes_once(&fixture, &act(1, CaseAction::Deadline { due: fixture.now().plus_ms(DAY) }));
+    assert_changes_once(&fixture, &measure(1, Measure::Hold));
     assert!(!is_unchanged(&fixture, &measure(2, Measure::Hold)), "each case has its own hold");
-    assert_changes_once(&fixture, act(1, CaseAction::AddDomains { names: vec!["b.example".into()] }));
-    assert_changes_once(&fixture, measure(1, Measure::Hold));
-    assert_changes_once(&fixture, lift(MeasureKind::Hold));
+    assert_changes_once(&fixture, &act(1, CaseAction::AddDomains { names: vec!["b.example".into()] }));
+    assert_changes_once(&fixture, &measure(1, Measure::Hold));
+    assert_changes_once(&fixture, &lift(MeasureKind::Hold));
     assert!(!is_unchanged(&fixture, &lift(MeasureKind::Lock)), "it was never taken");
 
-    assert_changes_once(&fixture, measure(1, Measure::Lock));
-    assert_changes_once(&fixture, measure(1, redirect("ns.sinkhole.net")));
-    assert_changes_once(&fixture, measure(1, redirect("ns.court.net")));
-    assert_changes_once(&fixture, close(1));
+    assert_changes_once(&fixture, &measure(1, Measure::Lock));
+    assert_changes_once(&fixture, &measure(1, redirect("ns.sinkhole.net")));
+    assert_changes_once(&fixture, &measure(1, redirect("ns.court.net")));
+    assert_changes_once(&fixture, &close(1));
     assert!(!is_unchanged(&fixture, &measure(1, Measure::Lock)));
-    assert_changes_once(&fixture, close_second(CaseOutcome::Unfounded));
+    assert_changes_once(&fixture, &close_second(CaseOutcome::Unfounded));
     assert!(!is_unchanged(&fixture, &close_second(CaseOutcome::Resolved)));
 }
 
@@ -73,11 +73,11 @@ fn a_lock_is_compared_without_its_contacts_and_an_absent_one_is_not() {
     fixture.done(&Actor::System, respond(&fixture, DOMAIN, 0, true));
 
     let unlock = |minutes| request_lock(DOMAIN, NewLockChange::Unlock { minutes });
-    assert_changes_once(&fixture, unlock(30));
+    assert_changes_once(&fixture, &unlock(30));
     assert!(!is_unchanged(&fixture, &unlock(60)) && !is_unchanged(&fixture, &remove));
     fixture.done(&Actor::System, respond(&fixture, DOMAIN, 0, true));
-    assert_changes_once(&fixture, relock);
-    assert_changes_once(&fixture, remove);
+    assert_changes_once(&fixture, &relock);
+    assert_changes_once(&fixture, &remove);
 }
 
 #[test]
@@ -86,6 +86,6 @@ fn a_deleted_domain_is_told_from_a_mistyped_one() {
     let delete = |name: &str| Command::DomainDelete(DomainDelete { name: name.into(), cltrid: None });
     // Within the add grace period, a delete would purge it at once.
     pass(&fixture, 70 * DAY);
-    assert_changes_once(&fixture, delete(DOMAIN));
+    assert_changes_once(&fixture, &delete(DOMAIN));
     assert!(!is_unchanged(&fixture, &delete("typo.example")));
 }
