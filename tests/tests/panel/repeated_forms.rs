@@ -53,7 +53,7 @@ pub fn assert_nothing_happened_twice(registry: &TestCluster, user: &str, repeats
         let commands_during = |time: &Range<Timestamp>| -> BTreeSet<&str> {
             let is_during = |issued: Timestamp| time.start < issued && issued < time.end;
             let own = rows.iter().filter(|row| row.by.contains(author));
-            own.filter(|row| is_during(row.issued.parse().expect("a time")))
+            own.filter(|row| is_during(Timestamp::parse(&row.issued).expect("a time")))
                 .map(|row| row.verb.as_str())
                 .collect()
         };
