@@ -5,13 +5,15 @@ use crate::error::{FileLocation, SourceError};
 use domain::base::iana::Rtype;
 
 /// What `dig` and `kdig` print when they lose the server. They then try again, so these do no harm before the first record.
-const LOST_CONNECTION: [&str; 5] = [
+const LOST_CONNECTION: [&str; 4] = [
     ";; communications error",
     ";; connection timed out",
     ";; no servers could be reached",
     ";; WARNING: can't receive reply",
-    ";; ERROR: ",
 ];
+/// What they print when they give a server up. The errors of `kdig` can come before its records.
+const FAILURE: [&str; 3] =
+    ["; Transfer failed.", ";; ERROR: failed to query server", ";; ERROR: server replied with error"];
 
 #[derive(Debug, thiserror::Error)]
 enum CutOff {
@@ -38,48 +40,62 @@ enum CutOff {
 #[derive(Default)]
 pub(super) struct Completeness {
     has_records: bool,
+    /// Whether the file has the end of a transfer or of a dump. Earlier attempts then do no harm. That end need not be
+    /// the file's, because people add records.
+    has_end: bool,
+    /// The latest comment that reports a failure.
+    failure: Option<FileLocation>,
     /// The latest comment that begins or ends a transfer.
     transfer: Option<FileLocation>,
-    /// Whether an SOA record has followed that comment. Two failed attempts have two of them, too.
+    /// Whether an SOA record has followed those comments. Two failed attempts have two of them, too.
     has_opening_soa: bool,
-    has_closing_soa: bool,
-    /// The first line of a dump by Knot, until its last one comes.
-    open_dump: Option<FileLocation>,
+    /// The first line of a dump by Knot.
+    dump: Option<FileLocation>,
     /// The first NSEC or NSEC3 record that is not the apex's.
     chain: Option<FileLocation>,
     is_chain_closed: bool,
 }
 
 impl Completeness {
-    /// An error means that the line reports a failed transfer.
-    pub fn see_comment(&mut self, line: &str, location: &FileLocation) -> Result<(), SourceError> {
-        let is_lost = self.has_records && LOST_CONNECTION.iter().any(|start| line.starts_with(start));
-        if is_lost || line.starts_with("; Transfer failed") {
-            return Err(SourceError::at(location, CutOff::Failed));
-        }
-
-        // The banner of `dig` repeats the command line. With `+onesoa`, it leaves out the closing SOA record.
-        let is_dig = !self.has_records && line.starts_with("; <<>> DiG") && !line.contains("+onesoa");
-        // `kdig` prints its totals also after a failure, and also with `+noheader`.
-        let is_kdig = line.starts_with(";; AXFR for ")
-            || line.starts_with(";; Received ") && line.contains(" messages, ");
-        if is_dig || is_kdig {
+    pub fn see_comment(&mut self, line: &str, location: &FileLocation) {
+        let starts_with_any = |starts: &[&str]| starts.iter().any(|start| line.starts_with(start));
+        if starts_with_any(&FAILURE) || self.has_records && starts_with_any(&LOST_CONNECTION) {
+            self.failure = Some(location.clone());
+            self.has_opening_soa = false;
+        } else if self.shows_transfer(line) {
             self.transfer = Some(location.clone());
             self.has_opening_soa = false;
+        } else if line.starts_with(";; XFR size: ") {
+            // `dig` prints this only after a whole transfer. People remove the second SOA record.
+            self.has_end |= self.has_opening_soa;
         } else if line.starts_with(";; Zone dump (Knot DNS") {
-            self.open_dump = Some(location.clone());
+            self.dump = Some(location.clone());
         } else if line.starts_with(";; Written ") {
-            self.open_dump = None;
+            self.has_end |= self.dump.is_some();
         }
-        Ok(())
+    }
+
+    /// Whether a comment is from a transfer that ends with a second SOA record.
+    fn shows_transfer(&self, line: &str) -> bool {
+        // The banner of `dig` repeats the command line. One amid the records of another file was pasted there.
+        if line.starts_with("; <<>> DiG") {
+            let is_pasted = self.has_records && self.transfer.is_none();
+            return !is_pasted && line.to_ascii_uppercase().contains("XFR") && !line.contains("+onesoa");
+        }
+
+        // `kdig` prints its totals also after a failure, and also with `+noheader`.
+        match Vec::from_iter(line.split_whitespace().take(7))[..] {
+            [";;", "AXFR", "for", zone] => zone.ends_with('.'),
+            [";;", "Received", _, "B", _, "messages,", _] => true,
+            _ => false,
+        }
     }
 
     pub fn see_record(&mut self, record: &ZoneFileRecord) {
         self.has_records = true;
         match record.rtype {
-            // The closing one need not be the last record, because people add records to such a file.
             Rtype::SOA => {
-                self.has_closing_soa |= self.has_opening_soa;
+                self.has_end |= self.has_opening_soa;
                 self.has_opening_soa = true;
             }
             Rtype::NSEC | Rtype::NSEC3 if !self.is_chain_closed => {
@@ -96,13 +112,16 @@ impl Completeness {
 
     /// At the end of the file, an error means that it was cut off.
     pub fn check(&self) -> Result<(), SourceError> {
-        if self.has_closing_soa {
+        if self.has_end {
             return Ok(());
+        }
+        if let Some(location) = &self.failure {
+            return Err(SourceError::at(location, CutOff::Failed));
         }
         if let Some(location) = &self.transfer {
             return Err(SourceError::at(location, CutOff::Transfer));
         }
-        if let Some(location) = &self.open_dump {
+        if let Some(location) = &self.dump {
             return Err(SourceError::at(location, CutOff::Dump));
         }
         match &self.chain {

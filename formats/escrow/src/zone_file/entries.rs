@@ -129,7 +129,7 @@ impl<'a> Entries<'a> {
             }
 
             if text.starts_with(';') {
-                self.completeness.see_comment(&text, &entry.location)?;
+                self.completeness.see_comment(&text, &entry.location);
             }
 
             is_open = split(&text, is_open, &mut entry.words)

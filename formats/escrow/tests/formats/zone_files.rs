@@ -307,10 +307,15 @@ fn a_transfer_that_was_cut_off_is_refused() {
         let error = alone(format!("{start}{lost}\n")).err().unwrap().to_string();
         assert!(error.contains("xx.zone:3: this line says that the transfer has failed"), "{error}");
         alone(format!("{lost}\n{banner}\n{start}{SOA}")).unwrap();
+
+        // `dig` begins again, in the same file.
+        alone(format!("{banner}\n{start}{lost}\n{start}{SOA}")).unwrap();
+        assert!(alone(format!("{banner}\n{start}{lost}\n{start}")).is_err());
     }
 
     let error = alone(format!("{banner}\n{start}")).err().unwrap().to_string();
     assert!(error.contains("xx.zone:1: this transfer lacks its closing SOA record"), "{error}");
+    assert!(alone(format!("{banner}\n{start}{banner}\n{start}")).is_err());
     alone(format!("{banner} +onesoa\n{start}")).unwrap();
     alone(format!("{banner}\n{start}{SOA}b NS x.invalid.\n")).unwrap();
 }
@@ -335,6 +340,24 @@ fn each_sign_of_a_missing_end_is_enough() {
     assert!(alone(format!("{start}{totals}")).is_err());
     alone(format!("{start}{SOA}{totals}")).unwrap();
     alone(format!("{start}@ NSEC a.xx. NS SOA\n")).unwrap();
+}
+
+#[test]
+fn a_whole_zone_is_never_taken_for_a_part() {
+    let zone = format!("{SOA}a.xx. 60 IN NS x.invalid.\n");
+    for text in [
+        format!(";; AXFR for the secondaries is allowed\n{zone};; ERROR: b.xx has no name servers\n"),
+        format!(";; Received 3 messages, which ask for a.xx\n{zone}"),
+        format!("; <<>> DiG 9.18.28 <<>> xx SOA\n{zone}"),
+        format!("; <<>> DiG 9.18.28 <<>> xx AXFR\n{zone};; XFR size: 3 records (messages 1, bytes 91)\n"),
+        // The last domain was removed by hand.
+        format!(";; Zone dump (Knot DNS 3.4.6)\n{zone}a NSEC b.xx. NS\n;; Written 5 records\n"),
+        // With opt-out, unsigned delegations are not in the chain.
+        format!("{zone}A1 NSEC3 1 1 0 - ( A1\n NS SOA )\n"),
+        format!("{zone}b1 NSEC3 1 1 0 - A1 NS DS\na1 NSEC3 1 1 0 - B1 NS SOA\n"),
+    ] {
+        assert_eq!(alone(&text).unwrap().names(RecordKind::Domain), ["a.xx"], "{text}");
+    }
 }
 
 #[test]
