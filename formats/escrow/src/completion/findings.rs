@@ -24,6 +24,7 @@ words! {
         UnusedGlue = "unused-glue" => "Glue that no imported domain uses. It is left out",
         SiblingGlue = "sibling-glue"
             => "Glue that only other domains use. Host attributes can't hold it, so resolvers must ask its own domain",
+        Malformed = "malformed" => "DS, A or AAAA records that can't be read. They are left out",
         Hidden = "hidden" => "Records in a delegated domain, or DS records without a delegation. They are left out",
         Outside = "outside" => "Records outside their zone. They are left out",
         Ttl = "ttl" => "TTLs, which are not imported. Set them in dns.ttl_s of the policy",

@@ -3,7 +3,7 @@
 use super::{LossCause, Survey, ZoneFindingKind};
 use crate::{
     FileLocation,
-    zone_file::{ALIAS, Delegation, OtherRecord, parent, record_type_name, suffixes},
+    zone_file::{ALIAS, Delegation, Flaw, OtherRecord, parent, record_type_name, suffixes},
 };
 use domain::base::iana::Rtype;
 use registry::{DomainName, zone::OwnRecord};
@@ -37,10 +37,12 @@ impl Survey<'_> {
             }
         }
 
-        for OtherRecord { record, is_outside } in &zones.others {
+        for OtherRecord { record, flaw } in &zones.others {
             let data = format!("{} {}", record_type_name(record.rtype), record.data.join(" "));
-            let kind = if *is_outside {
+            let kind = if *flaw == Some(Flaw::OutsideZone) {
                 ZoneFindingKind::Outside
+            } else if *flaw == Some(Flaw::Malformed) {
+                ZoneFindingKind::Malformed
             } else if self.is_delegated(&record.owner) {
                 ZoneFindingKind::Hidden
             } else {

@@ -97,6 +97,11 @@ impl<'a> Entries<'a> {
         Ok(Entries { encoding, ..Entries::new(Cursor::new(bytes), display_name(path)) })
     }
 
+    /// Whether the file ends in the last line that was read.
+    pub fn lacks_line_break(&self) -> bool {
+        !self.buffer.ends_with(b"\n")
+    }
+
     /// `None` at the end of the file.
     pub fn read(&mut self) -> Result<Option<Entry>, SourceError> {
         let location = FileLocation { file: self.file.clone(), line: 0 };

@@ -15,6 +15,6 @@ mod reader;
 pub use names::suffixes;
 pub(crate) use names::{is_at_or_below, parent};
 pub use old_zones::OldZones;
-pub(crate) use old_zones::{Delegation, OtherRecord};
+pub(crate) use old_zones::{Delegation, Flaw, OtherRecord};
 pub(crate) use reader::{ALIAS, is_zone_file};
 pub use reader::{ZoneFileRecord, ZoneReader, record_type_name};

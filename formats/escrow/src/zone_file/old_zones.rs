@@ -59,8 +59,15 @@ pub(crate) struct Addresses {
 #[derive(Debug)]
 pub(crate) struct OtherRecord {
     pub record: ZoneFileRecord,
-    /// Name servers don't load a record that is outside its zone.
-    pub is_outside: bool,
+    pub flaw: Option<Flaw>,
+}
+
+/// Why name servers don't load a record.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Flaw {
+    OutsideZone,
+    /// The data of a DS, A or AAAA record can't be read.
+    Malformed,
 }
 
 impl OldZones {
@@ -93,7 +100,15 @@ impl OldZones {
                     "this SOA record differs from the first: a file must have one version of one zone";
                 return Err(SourceError::at(&record.location, message));
             }
+
+            let before = self.others.len();
             self.add(&soa.owner, record)?;
+            if let Some(OtherRecord { record, flaw: Some(Flaw::Malformed) }) = self.others.get(before)
+                && reader.lacks_line_break()
+            {
+                let message = "the file ends in the middle of this record, so the zone is incomplete";
+                return Err(SourceError::at(&record.location, message));
+            }
         }
 
         self.merge_repeats();
@@ -108,7 +123,7 @@ impl OldZones {
     fn add(&mut self, apex: &str, record: ZoneFileRecord) -> Result<(), SourceError> {
         self.records += 1;
         if !is_at_or_below(&record.owner, apex) {
-            return self.add_other(OtherRecord { record, is_outside: true });
+            return self.add_other(record, Some(Flaw::OutsideZone));
         }
 
         let is_apex = record.owner == apex;
@@ -124,8 +139,9 @@ impl OldZones {
                 servers.push(server);
             }
             Rtype::DS if !is_apex => {
-                let form = "KEYTAG ALGORITHM DIGESTTYPE DIGEST";
-                let ds = record.data.join(" ").parse().map_err(|_| malformed(&record, form))?;
+                let Ok(ds) = record.data.join(" ").parse::<Ds>() else {
+                    return self.add_other(record, Some(Flaw::Malformed));
+                };
                 let list = &mut self.delegation_for(&record).ds;
                 list.reserve_exact(1);
                 list.push(ds);
@@ -133,19 +149,19 @@ impl OldZones {
             Rtype::A | Rtype::AAAA => self.add_address(record)?,
             Rtype::SOA | Rtype::DNSKEY if is_apex => self.replaced += 1,
             _ if record.is_made_by_signer() => self.replaced += 1,
-            _ => self.add_other(OtherRecord { record, is_outside: false })?,
+            _ => self.add_other(record, None)?,
         }
         Ok(())
     }
 
-    fn add_other(&mut self, other: OtherRecord) -> Result<(), SourceError> {
+    fn add_other(&mut self, record: ZoneFileRecord, flaw: Option<Flaw>) -> Result<(), SourceError> {
         if self.others.len() == OTHER_RECORDS_MAX {
             let message = format!(
                 "more than {OTHER_RECORDS_MAX} records are neither delegations nor glue: remove them from the file"
             );
-            return Err(SourceError::at(&other.record.location, message));
+            return Err(SourceError::at(&record.location, message));
         }
-        self.others.push(other);
+        self.others.push(OtherRecord { record, flaw });
         Ok(())
     }
 
@@ -153,8 +169,7 @@ impl OldZones {
         let is_ipv4 = record.rtype == Rtype::A;
         let address = match record.data.join(" ").parse::<IpAddr>() {
             Ok(address) if address.is_ipv4() == is_ipv4 => address,
-            _ if is_ipv4 => return Err(malformed(&record, "an IPv4 address")),
-            _ => return Err(malformed(&record, "an IPv6 address")),
+            _ => return self.add_other(record, Some(Flaw::Malformed)),
         };
         self.count_ttl(&record);
 
@@ -220,10 +235,10 @@ impl OldZones {
         if self.delegations[at].servers.is_empty() { None } else { Some(at) }
     }
 
-    /// The names with records that name servers load, except those that only a signer makes.
+    /// The names with records in their zone, except those that only a signer makes.
     pub(crate) fn owners(&self) -> impl Iterator<Item = &str> {
         let delegated = self.delegations.iter().map(|delegation| &*delegation.name);
-        let others = self.others.iter().filter(|other| !other.is_outside);
+        let others = self.others.iter().filter(|other| other.flaw != Some(Flaw::OutsideZone));
         let with_addresses = self.addresses.keys().map(String::as_str);
         delegated.chain(with_addresses).chain(others.map(|other| other.record.owner.as_str()))
     }
@@ -250,14 +265,6 @@ fn find_soa(
 
 fn server_of(record: &ZoneFileRecord) -> &str {
     record.data[0].strip_suffix('.').unwrap_or(&record.data[0])
-}
-
-fn malformed(record: &ZoneFileRecord, form: &str) -> SourceError {
-    let data = sanitize(&record.data.join(" "));
-    SourceError::at(
-        &record.location,
-        format!("the data of this {} record, {data:?}, is not {form}", record.rtype),
-    )
 }
 
 /// Sorts a list, and returns how many items it loses.

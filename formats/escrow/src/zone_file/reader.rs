@@ -46,8 +46,8 @@ pub struct ZoneFileRecord {
     /// `None`: the file states none.
     pub ttl_s: Option<u32>,
     pub rtype: Rtype,
-    /// The words of the data, at least one. The name in an NS, CNAME, DNAME, PTR, MX or SRV record is absolute, with
-    /// its final dot. The algorithm in a DS or DNSKEY record is a number.
+    /// The words of the data. Only a DS, A or AAAA record can have none. The name in an NS, CNAME, DNAME, PTR, MX or SRV
+    /// record is absolute, with its final dot. The algorithm in a DS or DNSKEY record is a number.
     pub data: Vec<String>,
 }
 
@@ -148,6 +148,11 @@ impl<'a> ZoneReader<'a> {
         Ok(None)
     }
 
+    /// Whether the file ends with the last record that was read, without a line break.
+    pub(super) fn lacks_line_break(&self) -> bool {
+        self.entries.lacks_line_break()
+    }
+
     fn directive(&mut self, words: &[String]) -> Result<(), EntryError> {
         let name = words[0].to_ascii_uppercase();
         match (name.as_str(), &words[1..]) {
@@ -203,7 +208,8 @@ impl<'a> ZoneReader<'a> {
 
     fn data(&self, rtype: Rtype, mut words: Vec<String>) -> Result<Vec<String>, EntryError> {
         let found = words.len();
-        if found == 0 {
+        // A broken DS record or address is a blemish of one name, and no reason to refuse the file.
+        if found == 0 && ![Rtype::DS, Rtype::A, Rtype::AAAA].contains(&rtype) {
             return Err(EntryError::Incomplete);
         }
         if rtype == Rtype::SOA && found != 7 {

@@ -161,6 +161,20 @@ fn an_algorithm_can_be_named_and_an_alias_is_listed() {
 }
 
 #[test]
+fn a_broken_ds_record_or_address_is_listed_unless_the_file_ends_in_it() {
+    let start = format!("{SOA}a NS ns.a\n NS x.invalid.\n DS 2 13 2 {DIGEST}\nns.a A 192.0.2.1\n");
+    for broken in ["a.xx. 60 DS 1 13 2 XY", "ns.a.xx. 60 A 2001:db8::1", "ns.a.xx. 60 AAAA "] {
+        let zone = alone(format!("{start}{broken}\n")).unwrap();
+        assert_eq!(zone.findings, [format!("malformed: {broken}")]);
+        assert_eq!(zone.read.domain("a.xx").ds.len(), 1);
+        assert_eq!(zone.host("ns.a.xx"), "nic 192.0.2.1");
+
+        let error = alone(format!("{start}{broken}")).err().unwrap().to_string();
+        assert!(error.contains("xx.zone:6: the file ends in the middle of this record"), "{error}");
+    }
+}
+
+#[test]
 fn relative_origins_never_add_up_to_more_than_a_name() {
     let error = alone([SOA, &"$ORIGIN abcdefghi\n".repeat(3000)].concat()).err().unwrap().to_string();
     assert!(
@@ -198,8 +212,6 @@ fn errors_name_the_line_and_the_cause() {
         ("a NS x.\u{a0}", "the name \"x.\\u{a0}\" has an invisible character"),
         ("a NS", "this is no whole record"),
         ("a 1y NS x.", "\"1y\" is not a TTL"),
-        ("a A 2001:db8::1", "the data of this A record, \"2001:db8::1\", is not an IPv4 address"),
-        ("a DS 1 13 2 XY", "the data of this DS record"),
         ("a TXT \"open\nb NS x.", "the quote in this line is never closed"),
         ("a TXT ( x\nb NS x.", "the parenthesis of this record is never closed"),
         ("a TXT ( x\nb NS x.\nc TXT ( y )", "the parenthesis of this record is never closed"),
