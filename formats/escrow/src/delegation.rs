@@ -2,7 +2,8 @@
 
 use crate::{
     DomainRecord, DsDataRecord, HostAttrRecord, KeyDataRecord, RecordError, canonical_name,
-    normalize_keywords, source_report::ObjectDiagnostics,
+    normalize_keywords,
+    source_report::{ObjectDiagnostics, sanitize},
 };
 use data_encoding::BASE64;
 use registry::types::{
@@ -27,25 +28,43 @@ impl DomainRecord {
             }
         }
     }
+
+    /// Adds a DS record in the form of a zone file. An error means that it is another domain's.
+    pub(crate) fn add_ds(&mut self, text: &str) -> Result<(), RecordError> {
+        let Some(record) = pasted_record::ds(text) else {
+            self.add_unreadable(text, "KEYTAG ALGORITHM DIGESTTYPE DIGEST");
+            return Ok(());
+        };
+        let ds = data_for(&self.name, record)?;
+        self.ds.push(DsDataRecord::from(&ds));
+        Ok(())
+    }
+
+    /// As [`DomainRecord::add_ds`].
+    pub(crate) fn add_key(&mut self, text: &str) -> Result<(), RecordError> {
+        let Some(record) = pasted_record::key(text) else {
+            self.add_unreadable(text, "FLAGS PROTOCOL ALGORITHM KEY");
+            return Ok(());
+        };
+        let key = data_for(&self.name, record)?;
+        self.keys.push(KeyDataRecord {
+            flags: key.flags,
+            protocol: key.protocol,
+            algorithm: key.algorithm,
+            key: BASE64.encode(&key.key),
+        });
+        Ok(())
+    }
+
+    fn add_unreadable(&mut self, text: &str, form: &'static str) {
+        self.unreadable_dnssec.push(RecordError::Syntax { text: sanitize(text), form }.to_string());
+    }
 }
 
 /// One DS record: `12345 13 2 A1B2…`, as in a zone file.
 impl DsDataRecord {
     pub(crate) fn text(&self) -> String {
         format!("{} {} {} {}", self.key_tag, self.algorithm, self.digest_type, self.digest)
-    }
-
-    /// `None`: the text is no record. That is a loss, but its domain can come without it.
-    pub(crate) fn parse(
-        text: &str,
-        domain: &str,
-        at: ObjectDiagnostics<'_>,
-    ) -> Result<Option<DsDataRecord>, RecordError> {
-        let Some(record) = pasted_record::ds(text) else {
-            at.lost("a DS record that is not of the form KEYTAG ALGORITHM DIGESTTYPE DIGEST");
-            return Ok(None);
-        };
-        Ok(Some(DsDataRecord::from(&data_for(domain, record)?)))
     }
 }
 
@@ -64,25 +83,6 @@ impl From<&Ds> for DsDataRecord {
 impl KeyDataRecord {
     pub(crate) fn text(&self) -> String {
         format!("{} {} {} {}", self.flags, self.protocol, self.algorithm, self.key)
-    }
-
-    /// As [`DsDataRecord::parse`].
-    pub(crate) fn parse(
-        text: &str,
-        domain: &str,
-        at: ObjectDiagnostics<'_>,
-    ) -> Result<Option<KeyDataRecord>, RecordError> {
-        let Some(record) = pasted_record::key(text) else {
-            at.lost("a key that is not of the form FLAGS PROTOCOL ALGORITHM KEY");
-            return Ok(None);
-        };
-        let key = data_for(domain, record)?;
-        Ok(Some(KeyDataRecord {
-            flags: key.flags,
-            protocol: key.protocol,
-            algorithm: key.algorithm,
-            key: BASE64.encode(&key.key),
-        }))
     }
 }
 

@@ -291,6 +291,9 @@ pub struct DomainRecord {
     pub ds: Vec<DsDataRecord>,
     /// Its DNSKEY records.
     pub keys: Vec<KeyDataRecord>,
+    /// What is wrong with each DS record or key that its file has, and that can't be read.
+    #[serde(skip)]
+    pub unreadable_dnssec: Vec<String>,
     /// Its open grace periods.
     pub rgp: Vec<RgpRecord>,
     /// The price class in which it was bought.
@@ -332,6 +335,7 @@ impl fmt::Debug for DomainRecord {
             attributes,
             ds,
             keys,
+            unreadable_dnssec: _,
             rgp,
             class,
             authinfo: _,

@@ -317,6 +317,7 @@ impl<'v> Exporter<'v> {
                 .collect(),
             ds: found.ds.iter().filter(|_| !is_keyed).map(DsDataRecord::from).collect(),
             keys: found.keys.iter().filter(|_| is_keyed).map(export_key).collect(),
+            unreadable_dnssec: Vec::new(),
             rgp: self.rgp(found),
             // without a class, an import would take that of the premium list
             class: Some(found.class.as_deref().unwrap_or(STANDARD).to_owned()),

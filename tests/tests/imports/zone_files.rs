@@ -146,9 +146,9 @@ fn an_invalid_value_costs_only_its_part() {
     );
     fixture.write(
         "names.csv",
-        "Domain,Valid to,Owner,Mail,Phone,City,Country,Type\n\
-         one.xx,2030-01-01,One,one@example.org,+45 12 or 34,Town,Denmark,school\n\
-         two.xx,1970-01-01,Two,,,Town,DK,school\n",
+        "Domain,Valid to,Owner,Mail,Phone,City,Country,Type,DS\n\
+         one.xx,2030-01-01,One,one@example.org,+45 12 or 34,Town,Denmark,school,\n\
+         two.xx,1970-01-01,Two,,,Town,DK,school,4711 13\n",
     );
     let files = format!("{BESIDE} --column email=Mail --column ignore=Type");
     assert_has(
@@ -168,6 +168,7 @@ fn an_invalid_value_costs_only_its_part() {
             "domain one.xx: has a name server with an invalid name: it is left out (192.0.2.53)",
             "domain one.xx: has a name server in itself without an address: it is left out (ns2.one.xx)",
             "domain one.xx: has an invalid DS record: it is left out (1 2 2)",
+            "domain two.xx: has a DS record or key that can't be read: it is left out",
             "host ns1.one.xx: has an address that is not public: it is left out (10.0.0.1)",
             "host dns.one.xx: has no address",
             "has an invalid phone number: it is left out",

@@ -75,6 +75,9 @@ pub fn drop_from_domain(domain: &mut DomainRecord, notes: &mut Vec<Note>) {
         drop_addresses(&mut server.addresses, notes);
     }
 
+    for cause in domain.unreadable_dnssec.drain(..) {
+        notes.push(note(Changed, "has a DS record or key that can't be read: it is left out").about(&cause));
+    }
     for DsDataRecord { key_tag, algorithm, digest_type, .. } in
         domain.ds.extract_if(.., |ds| !is_valid_ds(ds))
     {

@@ -2,9 +2,8 @@
 
 use super::column_names::{ContactColumns, IGNORED_COLUMNS, NAME_SERVERS, ROLES};
 use crate::{
-    AddressRecord, ContactRecord, DomainRecord, DsDataRecord, FileLocation, PhoneRecord, PostalRecord,
-    RecordError, RecordMeta, RecordTime, RegistrarRecord, RgpRecord, SourceDefaults,
-    source_report::Diagnostics,
+    AddressRecord, ContactRecord, DomainRecord, FileLocation, PhoneRecord, PostalRecord, RecordError,
+    RecordMeta, RecordTime, RegistrarRecord, RgpRecord, SourceDefaults, source_report::Diagnostics,
 };
 use spreadsheet::{DateOrder, TableRow, same_word};
 
@@ -132,8 +131,7 @@ pub(super) fn domain(
     for record in
         row.value("ds").unwrap_or_default().split(['|', ';']).filter(|record| !record.trim().is_empty())
     {
-        let ds = DsDataRecord::parse(record, &domain.name, log.at(location));
-        domain.ds.extend(ds.map_err(|error| error.context("ds"))?);
+        domain.add_ds(record).map_err(|error| error.context("ds"))?;
     }
 
     domain.past.statuses = lock_statuses(row.value("locks").unwrap_or("lock_none"))?;

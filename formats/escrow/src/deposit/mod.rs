@@ -27,6 +27,7 @@ pub(crate) use xml_writer::XmlDepositWriter;
 const URN: &str = "urn:ietf:params:xml:ns:";
 
 const KEY_BESIDE_DS: &str = "the public key beside a DS record";
+const UNREADABLE_DNSSEC: &str = "a DS record or key that can't be read";
 
 /// The fields of `contactDisclose` and the elements that they stand for.
 const DISCLOSED: [(&str, &str); 9] = [

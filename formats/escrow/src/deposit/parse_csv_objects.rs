@@ -1,6 +1,6 @@
 //! The objects of RFC 9022's CSV model.
 
-use super::{DISCLOSED, KEY_BESIDE_DS, csv_row::Row};
+use super::{DISCLOSED, KEY_BESIDE_DS, UNREADABLE_DNSSEC, csv_row::Row};
 use crate::{
     AddressRecord, ContactRecord, DiscloseRecord, DomainRecord, DsDataRecord, HostAttrRecord, HostRecord,
     KeyDataRecord, ObjectRecord, PhoneRecord, PostalRecord, RecordError, RecordKind, RecordMeta,
@@ -214,20 +214,27 @@ impl<'t> ObjectRows<'_, 't> {
             domain.attributes[position].addresses.extend(address);
             Ok(())
         })?;
-        self.read_children("dnssec", |row| {
-            let has_key = row.get("csvDomain:fPubKey").is_some();
-            if has_key && row.get("csvDomain:fDigest").is_none() {
-                domain.keys.push(key(row)?);
-                return Ok(());
+        for row in self.children.iter().filter(|row| row.table.is("dnssec")) {
+            if let Err(error) = self.add_dnssec(&mut domain, row) {
+                row.ignore_remaining(UNREADABLE_DNSSEC, self.log);
+                domain.unreadable_dnssec.push(error.context(row.location()).to_string());
             }
-            domain.ds.push(ds(row)?);
-            if has_key {
-                row.ignore_remaining(KEY_BESIDE_DS, self.log);
-            }
-            Ok(())
-        })?;
+        }
         domain.unify_name_servers(self.at);
         Ok(domain)
+    }
+
+    fn add_dnssec(&self, domain: &mut DomainRecord, row: &Row<'_>) -> Result<(), RecordError> {
+        let has_key = row.get("csvDomain:fPubKey").is_some();
+        if has_key && row.get("csvDomain:fDigest").is_none() {
+            domain.keys.push(key(row)?);
+            return Ok(());
+        }
+        domain.ds.push(ds(row)?);
+        if has_key {
+            row.ignore_remaining(KEY_BESIDE_DS, self.log);
+        }
+        Ok(())
     }
 
     fn registrar(&self) -> Result<RegistrarRecord, RecordError> {

@@ -1,6 +1,6 @@
 //! The objects of RFC 9022's XML model.
 
-use super::{KEY_BESIDE_DS, xml_element::Element};
+use super::{KEY_BESIDE_DS, UNREADABLE_DNSSEC, xml_element::Element};
 use crate::{
     AddressRecord, ContactRecord, DiscloseRecord, DomainRecord, DsDataRecord, HostAttrRecord, HostRecord,
     KeyDataRecord, ObjectRecord, PhoneRecord, PostalRecord, RecordError, RecordKind, RecordMeta, RecordTime,
@@ -110,8 +110,7 @@ fn domain(element: &Element, at: ObjectDiagnostics<'_>) -> Result<DomainRecord, 
     };
 
     if let Some(secdns) = element.child("secDNS") {
-        found.ds = secdns.all("dsData").map(|data| ds(data, at)).collect::<Result<_, _>>()?;
-        found.keys = secdns.all("keyData").map(key).collect::<Result<_, _>>()?;
+        add_dnssec(&mut found, secdns, at);
     }
     for status in element.all("rgpStatus") {
         let word = status
@@ -122,6 +121,25 @@ fn domain(element: &Element, at: ObjectDiagnostics<'_>) -> Result<DomainRecord, 
 
     found.unify_name_servers(at);
     Ok(found)
+}
+
+fn add_dnssec(domain: &mut DomainRecord, secdns: &Element, at: ObjectDiagnostics<'_>) {
+    let mut leave_out = |data: &Element, error: RecordError| {
+        data.ignore(UNREADABLE_DNSSEC, at);
+        domain.unreadable_dnssec.push(error.to_string());
+    };
+    for data in secdns.all("dsData") {
+        match ds(data, at) {
+            Ok(record) => domain.ds.push(record),
+            Err(error) => leave_out(data, error),
+        }
+    }
+    for data in secdns.all("keyData") {
+        match key(data) {
+            Ok(record) => domain.keys.push(record),
+            Err(error) => leave_out(data, error),
+        }
+    }
 }
 
 fn ds(element: &Element, at: ObjectDiagnostics<'_>) -> Result<DsDataRecord, RecordError> {

@@ -58,15 +58,11 @@ impl Cells<'_> {
         normalize_keywords::items(self.row.value(column).unwrap_or_default()).map(str::to_owned).collect()
     }
 
-    /// Items that contain spaces, without those that `read` leaves out.
-    pub fn items<T>(
-        &self,
-        column: &str,
-        read: impl Fn(&str) -> Result<Option<T>, RecordError>,
-    ) -> Result<Vec<T>, RecordError> {
+    /// Items that contain spaces.
+    pub fn items(&self, column: &str) -> Vec<String> {
         let text = self.get(column).unwrap_or_default();
         let items = text.split(['|', ';', ',', '\n']).map(str::trim).filter(|item| !item.is_empty());
-        items.filter_map(|item| read(item).map_err(|error| error.context(column)).transpose()).collect()
+        items.map(str::to_owned).collect()
     }
 
     pub fn phone(&self, column: &str, extension: &str) -> Result<Option<PhoneRecord>, RecordError> {

@@ -2,9 +2,9 @@
 
 use super::{cells_by_column::Cells, flat_sheet::NAME_SERVERS};
 use crate::{
-    ContactRecord, DiscloseRecord, DomainRecord, DsDataRecord, HostAttrRecord, HostRecord, KeyDataRecord,
-    ObjectRecord, PostalRecord, RecordError, RecordKind, RegistrarRecord, ReservedRecord, RgpRecord,
-    normalize_keywords, source_report::sanitize,
+    ContactRecord, DiscloseRecord, DomainRecord, HostAttrRecord, HostRecord, ObjectRecord, PostalRecord,
+    RecordError, RecordKind, RegistrarRecord, ReservedRecord, RgpRecord, normalize_keywords,
+    source_report::sanitize,
 };
 
 /// Each column, and whether a file must have it.
@@ -238,22 +238,27 @@ fn domain(row: &Cells<'_>) -> Result<DomainRecord, RecordError> {
     let are_attributes = text.contains('=') || attributes.iter().any(|server| !server.addresses.is_empty());
     let hosts = if are_attributes { Vec::new() } else { attributes.drain(..).map(|one| one.name).collect() };
 
-    let name = row.required(row.key)?;
-    Ok(DomainRecord {
-        name: name.clone(),
+    let mut domain = DomainRecord {
+        name: row.required(row.key)?,
         past: row.meta()?,
         expiry: row.time("expiry")?,
         registrant: row.get("registrant"),
         contacts,
         hosts,
         attributes,
-        ds: row.items("ds", |text| DsDataRecord::parse(text, &name, row.at))?,
-        keys: row.items("keys", |text| KeyDataRecord::parse(text, &name, row.at))?,
         rgp: rgp(row)?,
         class: row.get("price_class"),
         authinfo: row.get("auth_info"),
-        idn: None,
-    })
+        ..DomainRecord::default()
+    };
+
+    for text in row.items("ds") {
+        domain.add_ds(&text).map_err(|error| error.context("ds"))?;
+    }
+    for text in row.items("keys") {
+        domain.add_key(&text).map_err(|error| error.context("keys"))?;
+    }
+    Ok(domain)
 }
 
 /// `addPeriod until 2026-01-31, 2 years | renewPeriod`, or a list of bare statuses.

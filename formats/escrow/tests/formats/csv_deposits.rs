@@ -160,6 +160,21 @@ fn reads_ds_record_with_key_data() {
 }
 
 #[test]
+fn an_unreadable_ds_record_costs_an_import_only_itself_but_fails_the_verification() {
+    let fields = ["Name", "KeyTag", "DsAlg", "DigestType", "Digest"];
+    let fields = fields.map(|field| format!("csvDomain:f{field}")).join(" ");
+    let files = deposit(&[DOMAINS, ("name='dnssec'", &fields, "a.test,none,13,2,AB\na.test,1,13,2,AB\n")]);
+    let read = read(&files);
+    assert_eq!(read.domain("a.test").ds.len(), 1);
+    read.assert_notices(&["ignored: a DS record or key that can't be read"]);
+
+    let xml = files.path().join("deposit.xml");
+    let verdict = escrow::verify_deposit(escrow::DepositInput::File(&xml), &crate::verify::expectations());
+    let finding = verdict.findings.iter().find(|finding| finding.error == "RDE_INVALID_CSV").unwrap();
+    assert!(finding.examples[0].contains("fKeyTag \"none\" is not a number"), "{finding}");
+}
+
+#[test]
 fn a_damaged_or_missing_file_is_noticed() {
     let xml = fs::read_to_string(deposit(&[DOMAINS]).path().join("deposit.xml")).unwrap();
     let xml = xml.replace("<rdeCsv:file>", "<rdeCsv:file cksum='CBF43926'>");

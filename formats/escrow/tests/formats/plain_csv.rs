@@ -152,10 +152,12 @@ fn bare_name_beside_host_attribute_becomes_attribute() {
 }
 
 #[test]
-fn an_unreadable_ds_record_is_a_loss_and_its_domain_is_read() {
+fn an_unreadable_ds_record_costs_only_itself() {
     let read = read(domain_with("ds", "4711 13 | 1 13 2 AB"));
     assert_eq!(read.domain("a.test").ds.iter().map(|ds| ds.key_tag).collect::<Vec<_>>(), [1]);
-    read.assert_notices(&["!ignored: a DS record that is not of the form"]);
+    let expected = "\"4711 13\" is not of the form KEYTAG ALGORITHM DIGESTTYPE DIGEST";
+    assert_eq!(read.domain("a.test").unreadable_dnssec, [expected]);
+    read.assert_notices(&[]);
 }
 
 #[test]

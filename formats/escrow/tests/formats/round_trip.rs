@@ -169,6 +169,7 @@ fn domain() -> impl Strategy<Value = ObjectRecord> {
                 attributes: if has_objects { Vec::new() } else { hosts.iter().map(attribute).collect() },
                 ds: if dnssec == 1 { vec![ds.clone()] } else { Vec::new() },
                 keys: if dnssec == 2 { vec![key.clone()] } else { Vec::new() },
+                unreadable_dnssec: Vec::new(),
                 rgp,
                 class: None,
                 authinfo: None,

@@ -13,7 +13,7 @@ use std::{
     process::Command,
 };
 
-fn expectations() -> DepositExpectations {
+pub(super) fn expectations() -> DepositExpectations {
     DepositExpectations {
         now: RecordTime::parse("2027-01-01").unwrap(),
         data_model: Some(DepositDataModel::Maximum),

@@ -56,6 +56,22 @@ fn every_element_and_attribute_is_read_or_reported() {
 }
 
 #[test]
+fn an_unreadable_ds_record_costs_only_itself() {
+    let ds = |tag: &str| {
+        format!(
+            "<s:dsData><s:keyTag>{tag}</s:keyTag><s:alg>13</s:alg><s:digestType>2</s:digestType>\
+             <s:digest>AB</s:digest></s:dsData>"
+        )
+    };
+    let more = format!("<secDNS>{}{}</secDNS>", ds("none"), ds("1"));
+    let read = read(folder(&[("deposit.xml", deposit(&domain(&more)))]));
+    let domain = read.domain("a.test");
+    assert_eq!(domain.ds.len(), 1);
+    assert_eq!(domain.unreadable_dnssec, ["keyTag \"none\" is not a number in the allowed range"]);
+    read.assert_notices(&["ignored: a DS record or key that can't be read"]);
+}
+
+#[test]
 fn refuses_ambiguous_input() {
     for (text, expected) in [
         (

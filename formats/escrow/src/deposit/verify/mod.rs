@@ -16,7 +16,7 @@ use super::{
     xml_reader::{XmlEvent, XmlReader},
 };
 use crate::{
-    DepositArchive, RecordKind, RecordTime,
+    DepositArchive, ObjectRecord, RecordKind, RecordTime,
     error::{FileLocation, SourceError},
     input_file::InputFile,
     source_report::{Diagnostics, sanitize},
@@ -290,6 +290,9 @@ impl Verifier<'_> {
 
             match object(kind, element, Diagnostics::default().at(location)) {
                 Ok(record) => {
+                    if let Some(error) = unreadable_part(&record).filter(|_| is_valid) {
+                        self.findings.invalid(location, error);
+                    }
                     self.objects.add(&record, self.expected, self.verdict.watermark, &mut self.findings);
                 }
                 Err(error) if is_valid => self.findings.invalid(location, error),
@@ -411,6 +414,9 @@ impl Verifier<'_> {
                 self.count(&namespace);
                 match parsed.object {
                     Ok(record) => {
+                        if let Some(error) = unreadable_part(&record) {
+                            self.findings.fatal(4, "RDE_INVALID_CSV", || error);
+                        }
                         self.objects.add(&record, self.expected, self.verdict.watermark, &mut self.findings);
                     }
                     Err(error) => {
@@ -422,6 +428,13 @@ impl Verifier<'_> {
         }
         Ok(())
     }
+}
+
+/// An import goes on without such a part, but an agent refuses the deposit.
+fn unreadable_part(record: &ObjectRecord) -> Option<String> {
+    let ObjectRecord::Domain(domain) = record else { return None };
+    let error = domain.unreadable_dnssec.first()?;
+    Some(format!("{}: {error}", sanitize(&domain.name)))
 }
 
 /// `rdeDomain` or `csvDomain`.
