@@ -117,10 +117,11 @@ impl RepeatCheck<'_> {
     fn has_lock_action(&self, act: &RegistryLockAct) -> Result<bool, RuleError> {
         let name = CommandField::Object.parse_name(&act.name)?;
         let Some(lock) = registry_lock::by_name(self.view, &name)? else { return Ok(false) };
+        // A registrar's request can't stand for that of staff: it ends with the registrar's freeze, for example.
         let waits = |change: LockChange| {
-            lock.request
-                .as_ref()
-                .is_some_and(|request| request.change == change && self.at < request.lapse_time())
+            lock.request.as_ref().is_some_and(|request| {
+                request.by.is_operator() && request.change == change && self.at < request.lapse_time()
+            })
         };
         Ok(match &act.action {
             LockAction::Relock => lock.since.is_some() && lock.unlocked_until.is_none(),

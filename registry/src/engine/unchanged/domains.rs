@@ -6,7 +6,7 @@ use crate::{
     billing::STANDARD,
     contact::{self, ContactRole},
     domain::{
-        self, Domain, DomainCreate, DomainDelete, DomainStage, DomainUpdate, NameServers, SecDns,
+        self, DeletedBy, Domain, DomainCreate, DomainDelete, DomainStage, DomainUpdate, NameServers, SecDns,
         SecDnsUpdate,
     },
     engine::tables::CONTACT,
@@ -78,10 +78,15 @@ impl RepeatCheck<'_> {
         }))
     }
 
-    /// A name that is purged can't be told from a mistyped one.
+    /// A name that is purged can't be told from a mistyped one. Unless staff have deleted it, a registrar can still
+    /// restore a domain, so it is not what staff ask for.
     pub(super) fn deleted_domain(&self, delete: &DomainDelete) -> Result<Option<Reply>, RuleError> {
         let is_deleted = self.domain(&delete.name)?.is_some_and(|domain| {
-            matches!(domain.stage, DomainStage::Redemption { .. } | DomainStage::PendingDelete { .. })
+            matches!(
+                domain.stage,
+                DomainStage::Redemption { deleted_by: DeletedBy::Operator, .. }
+                    | DomainStage::PendingDelete { .. }
+            )
         });
         Ok(is_deleted.then_some(Reply::DomainDeleted { pending: true }))
     }

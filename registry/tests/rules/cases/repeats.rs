@@ -77,15 +77,24 @@ fn a_lock_is_compared_without_its_contacts_and_an_absent_one_is_not() {
     assert!(!is_unchanged(&fixture, &unlock(60)) && !is_unchanged(&fixture, &remove));
     fixture.done(&Actor::System, respond(&fixture, DOMAIN, 0, true));
     assert_changes_once(&fixture, &relock);
+
+    fixture.operate(crate::auth::users::add("eve", registry::auth::Role::Owner));
+    let owner = Actor::User { registrar: ALPHA.registrar().unwrap(), name: "eve".into() };
+    fixture.done(&owner, remove.clone());
+    assert!(!is_unchanged(&fixture, &remove), "it is the registrar's request");
+    fixture.operate(lock_act(DOMAIN, LockAction::Cancel));
     assert_changes_once(&fixture, &remove);
 }
 
 #[test]
-fn a_deleted_domain_is_told_from_a_mistyped_one() {
-    let fixture = Fixture::new().with_domain(DOMAIN);
+fn only_a_deletion_by_staff_is_a_repeat() {
+    let fixture = Fixture::new().with_domain(DOMAIN).with_domain("b.example");
     let delete = |name: &str| Command::DomainDelete(DomainDelete { name: name.into(), cltrid: None });
     // Within the add grace period, a delete would purge it at once.
     pass(&fixture, 70 * DAY);
     assert_changes_once(&fixture, &delete(DOMAIN));
     assert!(!is_unchanged(&fixture, &delete("typo.example")));
+
+    fixture.done(&ALPHA, delete("b.example"));
+    assert!(!is_unchanged(&fixture, &delete("b.example")), "its registrar can restore it");
 }
