@@ -65,7 +65,9 @@ pub fn waiting_for(ctx: &RequestContext, kind: ObjectKind, name: &str) -> Result
         if !is_about(ctx, &request, kind, name)? {
             continue;
         }
-        let is_outdated = outdated_requests::obstacle(ctx, number)?.is_some();
+        // Finding out tries the command, and those of a TLD, a registrar or a case can have any size.
+        let is_small = request.command_kind().is_some_and(is_about_domain);
+        let is_outdated = is_small && outdated_requests::obstacle(ctx, number)?.is_some();
         let by = ctx.t_args("inbox-requested-by", &[("name", actor_label(ctx, &request.author)?.into())]);
         let line = Line::from(Inline::link(path(number), title(ctx, &request)))
             .and(status(ctx, &request, is_outdated))
