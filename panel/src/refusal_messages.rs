@@ -259,6 +259,12 @@ mod tests {
         for line in CATALOG.source("en").lines().filter(|line| line.starts_with("advice-")) {
             assert!(line.starts_with("advice-registrar-") || !line.contains("the registry"), "{line}");
         }
+
+        // Staff read each refusal in the audit log, whoever got it.
+        for line in CATALOG.source("en").lines().filter(|line| line.starts_with("refusal-")) {
+            let mut sentences = line.split(". ").filter(|it| it.contains("the registry"));
+            assert!(!sentences.any(|it| it.starts_with("Ask") || it.starts_with("Contact")), "{line}");
+        }
     }
 
     #[test]

@@ -493,7 +493,7 @@ refusals! {
     // API tokens
     ApiTokenInvalid =>
         "api_token_invalid", 2200, None, "the API token is unknown, revoked or expired, or the user who made it is suspended";
-    ApiRefused => "api_refused", 2201, None, "the API is turned off for this registrar; ask the registry's operator";
+    ApiRefused => "api_refused", 2201, None, "the API is turned off for this registrar; only the registry can turn it on";
     ScopeMissing { scope: String } => "scope_missing", 2201, None, "this needs an API token with the scope {scope}";
     ScopeNotGrantable { scope: String, scopes: String } =>
         "scope_not_grantable", 2306, None, "you can't give a token the scope {scope:?}; choose from {scopes}";
@@ -567,12 +567,12 @@ refusals! {
         "program_cannot_approve", 2201, None, "{name} is a program's account, which can't approve anything; ask a colleague";
     RegistrantApproved { object: String } =>
         "registrant_approved", 2306, None,
-        "{object}: the registry approves registrants in this TLD, so only it can replace or rename one; ask the registry";
+        "{object}: the registry approves registrants in this TLD, so only it can replace or rename one";
     RecentRegistrantChange { days: u16 } =>
         "recent_registrant_change", 2304, None,
         "the registrant or its e-mail address has changed in the last {days} days; ask the registrar for a transfer code";
     LockedOrDisputed { name: String } =>
-        "locked_or_disputed", 2304, None, "{name} has a registry lock or an open dispute; ask the registry";
+        "locked_or_disputed", 2304, None, "{name} has a registry lock or an open dispute";
     VariantNotDeleted { name: String, variant: String } =>
         "variant_not_deleted", 2304, None,
         "{name} is deleted, but its variant {variant} is not; request the transfer of {variant}, which moves both";

@@ -8,10 +8,11 @@ use crate::{
     components::{Alert, Block, Button, Card, Field, Form, Inline, Page, Property, Section, Severity},
     page_error::PageError,
     page_response::PageResult,
+    refusal_messages,
     request_context::RequestContext,
     review::preview,
 };
-use registry::{Command, RegistrarId, auth::api_token, registrar, repository, webhook};
+use registry::{Command, Refusal, RegistrarId, auth::api_token, registrar, repository, webhook};
 
 const PATH: &str = "/developers";
 const DELIVERIES_SHOWN: usize = 5;
@@ -39,7 +40,8 @@ fn registrar_for_tasks(ctx: &RequestContext) -> Option<RegistrarId> {
 fn tab_page(ctx: &RequestContext, tab: &'static str, action: Button) -> Result<Page, PageError> {
     let page = Page::new(tab, ctx.t(&format!("menu-{tab}")));
     if !is_usable(ctx)? {
-        return Ok(page.alert(Alert::new(Severity::Info, ctx.t("refusal-api-refused"))));
+        let text = refusal_messages::message_with_advice(ctx, &Refusal::ApiRefused);
+        return Ok(page.alert(Alert::new(Severity::Info, text)));
     }
     let reference = Button::new(format!("{}/docs", api_url(ctx)), ctx.t("dev-api-reference"));
     Ok(page.button(reference).button(action.icon("plus").primary()))
