@@ -27,9 +27,12 @@
         check_mode: false
         register: result
         # Status 4: it waits for a second user's approval.
-        failed_when: result.rc not in [0, 4] and not (missing is defined and missing in result.stderr)
+        failed_when: >-
+          result.rc not in [0, 4] and not (missing is defined and missing in result.stderr)
+          and not awaits_registrar | default(false)
         changed_when: >-
           result.rc in [0, 4] and '"unchanged": true' not in result.stdout + result.stderr
+          or awaits_registrar | default(false)
 
     # The generated EPP password is not shown. The registrar's owner sets one in the control panel.
     - name: Create the missing registrars
@@ -47,6 +50,11 @@
     - name: Invite the missing users
       ansible.builtin.raw: "{{ (admin + ['user', 'invite', item.name, '--role', item.role] + item.options) | map('quote') | join(' ') }}"
       loop: "{{ result.results | selectattr('rc', 'eq', 1) | map(attribute='item') | list }}"
+      vars:
+        # `--check` has not created the registrar of this user.
+        awaits_registrar: >-
+          {{ ansible_check_mode and 'not_found' in result.stderr
+             and registrars | selectattr('id', 'in', item.options) | list | length > 0 }}
       no_log: true
       <<: *staff_command
 
