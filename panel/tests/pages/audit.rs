@@ -1,10 +1,14 @@
 //! The audit log's selection, objects as of an instant, and the alarm for mass changes.
 
-use crate::harness::{Harness, assert_has, assert_lacks, confirm, hidden_field};
+use crate::{
+    billing::payments::advance_days,
+    harness::{Harness, assert_has, assert_lacks, confirm, hidden_field},
+};
 use registry::{
     Actor, Command, DAY_MS, ObjectKind,
     audit::{history::history, mass_changes::FLOOR, selection::ChangeSelection},
     auth::{Tenant, UserSuspend},
+    billing::{ManualEntry, Money},
     bulk::{self, BulkRunner, BulkStart, BulkWork},
     contact::ContactDelete,
     domain::{DomainAddRem, DomainDelete, DomainUpdate, NameServers},
@@ -276,4 +280,21 @@ async fn the_audit_log_finds_a_suspension_by_its_registrar_its_words_and_its_app
         "{}",
         csv.text
     );
+}
+
+#[tokio::test]
+async fn the_audit_log_names_the_registrar_of_an_invoice() {
+    let harness = Harness::new();
+    let money = Money::parse("-10.00 EUR").unwrap();
+    let entry = ManualEntry { registrar: "alpha".into(), money, corrects: None, invoice: None };
+    harness.run_ok(&Actor::operator("test").with_reason("fee"), Command::ManualEntry(entry));
+    advance_days(&harness, 32);
+
+    let reviewed = hidden_field(&harness.get("finance", "/close-month?month=2026-01").await, "reviewed");
+    harness.post("finance", "/close-month", &[("month", "2026-01"), ("reviewed", &*reviewed)]).await;
+
+    harness.log_in("auditor", 1_000_000_000);
+    let page = harness.get("auditor", "/journal?q=2026-01+EUR").await;
+    assert_has(&page, &[&format!("2026-01 EUR of {}", harness.registrar("alpha").1.profile.name)]);
+    assert_lacks(&page, &["of registrar"]);
 }

@@ -1,4 +1,4 @@
-//! The mail to approvers and the daily mail, as Exim receives them.
+//! The mails to approvers, to the author of a rejected request, and the daily mail, as Exim receives them.
 
 use crate::{
     mail::{delivery::link, faults::START},
@@ -10,6 +10,14 @@ use tests::{
     mail_server::{MailServer, header},
     test_cluster::TestCluster,
 };
+
+fn request_credit(client: &mut Client, amount: u32) {
+    let form = format!("amount={amount}&currency=EUR&reason=rebate");
+    let review = client.send("/registrars/alpha/credit", Some(&form)).unwrap();
+    let ticket = review.forms().into_iter().flat_map(|form| form.fields).find(|field| field.name == "ticket");
+    let ticket = ticket.and_then(|field| field.value).unwrap_or_else(|| panic!("{}", review.text));
+    client.send("/apply", Some(&format!("ticket={}", percent_encode(&ticket)))).unwrap();
+}
 
 #[test]
 fn an_approver_is_mailed_at_once_and_daily_until_they_turn_it_off() {
@@ -38,15 +46,8 @@ fn an_approver_is_mailed_at_once_and_daily_until_they_turn_it_off() {
     }
 
     client.log_in("staff");
-    for amount in [150, 160] {
-        let review = client
-            .send("/registrars/alpha/credit", Some(&format!("amount={amount}&currency=EUR&reason=rebate")))
-            .unwrap();
-        let ticket =
-            review.forms().into_iter().flat_map(|form| form.fields).find(|field| field.name == "ticket");
-        let ticket = ticket.and_then(|field| field.value).unwrap_or_else(|| panic!("{}", review.text));
-        client.send("/apply", Some(&format!("ticket={}", percent_encode(&ticket)))).unwrap();
-    }
+    request_credit(&mut client, 150);
+    request_credit(&mut client, 160);
     for user in ["finance-a", "finance-b"] {
         assert_eq!(link(&wait_for(user, "approval", 1)), "approvals/1");
         let daily = wait_for(user, "open tasks", 1);
@@ -54,10 +55,18 @@ fn an_approver_is_mailed_at_once_and_daily_until_they_turn_it_off() {
     }
 
     client.log_in("finance-a");
+    request_credit(&mut client, 170);
+    // The mail to an approver is dropped once the request is decided.
+    wait_for("finance-b", "approval", 2);
+    run("approval reject 3 --reason duplicate");
+    let rejected = wait_for("finance-a", "Your request was rejected", 1);
+    assert_eq!(link(&rejected), "approvals/3");
+    assert!(rejected.contains("finance-a.") && !rejected.contains("duplicate"), "{rejected}");
+
     assert_eq!(client.send("/me/daily-mail", Some("turn=off")).unwrap().status, 303);
     run("clock advance 1d");
     // Users get their mails in the order of their names.
     wait_for("finance-b", "open tasks", 2);
     let counts = |user| [mails(user, "approval").len(), mails(user, "open tasks").len()];
-    assert_eq!(["abuse-a", "finance-a", "finance-b"].map(counts), [[0, 0], [1, 1], [1, 2]]);
+    assert_eq!(["abuse-a", "finance-a", "finance-b"].map(counts), [[0, 0], [1, 1], [2, 2]]);
 }
