@@ -74,7 +74,9 @@ impl Rule for HostUpdate {
         self.change_addresses(&mut new)?;
         ensure_addresses_allowed(&new.name, new.superordinate.is_some(), &new.addresses)?;
         validate_addresses(ctx, &new.addresses)?;
-        if new.lacks_glue() && is_used(ctx, &DOMAIN_HOST, id)? {
+        // An import can bring a host that is used without an address, and it can still be locked.
+        let keeps_its_glue = has_only_statuses && domain::is_imported_glue_optional(ctx)?;
+        if new.lacks_glue() && !keeps_its_glue && is_used(ctx, &DOMAIN_HOST, id)? {
             return Err(
                 Refusal::GlueMissing { about: CommandField::Object, host: new.name.to_string() }.into()
             );

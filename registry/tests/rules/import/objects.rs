@@ -496,7 +496,7 @@ fn a_deleted_name_without_a_stage_or_an_end_gets_a_whole_redemption_period_after
 
 #[test]
 fn only_a_name_server_in_its_own_domain_needs_glue_after_the_upgrade() {
-    let refused = |fixture: Fixture| {
+    let refused = |fixture: &Fixture| {
         fixture.operate(begin(&["example"]));
         let host = "ns.a.example";
         let items = vec![
@@ -513,11 +513,17 @@ fn only_a_name_server_in_its_own_domain_needs_glue_after_the_upgrade() {
                 ..imported_domain("b.example")
             }),
         ];
-        import_batch(&fixture, 0, items)
+        import_batch(fixture, 0, items)
     };
     let missing = || Refusal::GlueMissing { about: CommandField::NameServer, host: "ns.a.example".into() };
-    assert_eq!(refused(Fixture::at_level(9)), [(2, missing()), (3, missing())]);
-    assert_eq!(refused(Fixture::new()), [(2, missing())]);
+    assert_eq!(refused(&Fixture::at_level(9)), [(2, missing()), (3, missing())]);
+    let fixture = Fixture::new();
+    assert_eq!(refused(&fixture), [(2, missing())]);
+
+    end_all(&fixture);
+    let mut lock = host::HostUpdate { name: "ns.a.example".into(), ..host::HostUpdate::default() };
+    lock.add.statuses.push("serverUpdateProhibited".into());
+    fixture.done(&operator().with_reason("a lock"), Command::HostUpdate(Box::new(lock)));
 }
 
 #[test]
