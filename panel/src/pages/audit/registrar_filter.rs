@@ -15,9 +15,6 @@ use registry::{
 use std::collections::BTreeMap;
 use storage::{StorageError, View};
 
-/// How many pages of a registrar's history are read: 10,000 changes. Its History tab has the earlier ones.
-const HISTORY_PAGES_MAX: usize = 100;
-
 pub struct AuditRows {
     selection: ChangeSelection,
     /// The changes of the selected registrar that meet the other criteria. The index of its rows lacks them.
@@ -75,15 +72,14 @@ impl AuditRows {
 fn history_keys(view: &View, handle: &str) -> Result<Vec<JournalKey>, PageError> {
     let mut keys = Vec::new();
     let mut from: Option<String> = None;
-    for _ in 0..HISTORY_PAGES_MAX {
+    loop {
         let kind = ObjectKind::Registrar;
         let page =
             history::history(view, Tenant::Registry, kind, handle, from.as_deref(), history::PAGE_MAX)?;
         keys.extend(page.entries.iter().map(|entry| entry.row));
         from = page.next;
         if from.is_none() {
-            break;
+            return Ok(keys);
         }
     }
-    Ok(keys)
 }
