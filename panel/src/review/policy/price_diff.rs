@@ -7,9 +7,11 @@ use crate::{
     request_context::RequestContext,
 };
 use registry::{
-    billing::{Money, STANDARD},
+    Timestamp,
+    billing::{Money, PricingContext, STANDARD, phase_at},
     tld::{BuyerSegment, Policy, PriceChange, PriceComparison},
 };
+use std::collections::BTreeSet;
 
 pub fn price_card(ctx: &RequestContext, old: &Policy, new: &Policy) -> Result<Option<Card>, PageError> {
     let prices: Vec<(BuyerSegment, PriceChange)> = PriceComparison::new(old, new, ctx.state_time())
@@ -19,15 +21,37 @@ pub fn price_card(ctx: &RequestContext, old: &Policy, new: &Policy) -> Result<Op
         .collect();
     let title = ctx.t("prices-that-change");
     let card = Card::new("new-prices", title.clone()).hint(ctx.t("prices-hint"));
-    Ok((!prices.is_empty()).then(|| card.section(price_table(ctx, title, &prices))))
+    Ok((!prices.is_empty()).then(|| card.section(price_table(ctx, title, &prices, old, new))))
 }
 
-fn price_table(ctx: &RequestContext, title: String, prices: &[(BuyerSegment, PriceChange)]) -> Table {
+/// When one of the two prices of a change is replaced. A postponed rise is a reduction that ends on the new date.
+fn end_of(change: &PriceChange, segment: &BuyerSegment, old: &Policy, new: &Policy) -> Option<Timestamp> {
+    let buyer = segment.buyer();
+    let price = |policy: &Policy, at: Timestamp| {
+        let phase = phase_at(&policy.phases, at).map(|phase| &*phase.phase);
+        let pricing =
+            PricingContext { rows: &policy.price, currency: segment.currency, buyer: &buyer, phase, at };
+        pricing.total(&change.class, change.column, change.years)
+    };
+
+    let of_rows = old.price.iter().chain(&new.price).flat_map(|row| [row.from, row.until]).flatten();
+    let of_phases = old.phases.iter().chain(&new.phases).flat_map(|phase| [phase.from, phase.until]);
+    let later: BTreeSet<Timestamp> = of_rows.chain(of_phases).filter(|at| *at > change.from).collect();
+    later.into_iter().find(|at| price(old, *at) != change.was || price(new, *at) != change.is)
+}
+
+fn price_table(
+    ctx: &RequestContext,
+    title: String,
+    prices: &[(BuyerSegment, PriceChange)],
+    old: &Policy,
+    new: &Policy,
+) -> Table {
     let columns = vec![
         Column::key(ctx.t("price-of")),
         Column::new(ctx.t("price-from")),
-        Column::number(ctx.t("price-was")),
-        Column::number(ctx.t("price-is")),
+        Column::number(ctx.t("before")),
+        Column::number(ctx.t("after")),
         Column::number(ctx.t("price-difference")).secondary(),
     ];
     let money = |money: Option<Money>| {
@@ -42,11 +66,13 @@ fn price_table(ctx: &RequestContext, title: String, prices: &[(BuyerSegment, Pri
         let what = Line::from(label(ctx, change)).and(Inline::Muted(kind.currency.to_string()));
         let from =
             if change.from <= ctx.state_time() { ctx.t("at-once") } else { ctx.texts.date(change.from) };
+        let until = end_of(change, kind, old, new)
+            .map(|end| Inline::Text(ctx.t_args("until-day", &[("date", ctx.texts.last_day(end).into())])));
         let difference = change.tenths_of_percent().map(format_percent).unwrap_or_default();
         let severity = if difference.starts_with('+') { Severity::Warn } else { Severity::Ok };
         vec![
             Cell::from(what.and(scope.map(|scope| Inline::Muted(scope.to_owned())))),
-            from.into(),
+            Line::from(from).and(until).into(),
             Inline::Muted(money(change.was)).into(),
             Inline::Strong(money(change.is)).into(),
             if difference.is_empty() {

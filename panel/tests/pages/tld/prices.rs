@@ -99,7 +99,9 @@ async fn two_currencies_three_classes_premium_names_and_a_postponed_rise() {
 
     let again = fill(user, euros, &[("from", "2026-07-01"), ("create", "14.00")]).await;
     assert_has(&again, &["already apply", "Edit or withdraw"]);
-    apply(user, fill(user, JUNE, &[("from", "2026-07-01")]).await).await;
+    let postponed = fill(user, JUNE, &[("from", "2026-07-01")]).await;
+    assert_has(&postponed, &["through 30 Jun 2026"]);
+    apply(user, postponed).await;
 
     let july = Timestamp::parse("2026-07-01").unwrap();
     let last = format!("name{}.example", count - 1);
