@@ -21,11 +21,13 @@ use registry::{
 
 /// How many removed, changed and added rows of a list are shown, each.
 const LISTED_MAX: usize = 500;
+/// More names are folded, so that the review's button stays in reach.
+const UNFOLDED_MAX: usize = 10;
 
 struct ChangeRow {
     label: String,
     before: Line,
-    after: Line,
+    after: Cell,
     applies: String,
 }
 
@@ -95,14 +97,20 @@ fn change_rows(
             Line::from(found.map_or_else(|| ctx.t("none"), |it| promotions::describe(ctx, it)))
         });
         let label = format!("{}: {name}", ctx.t("promotion"));
-        return vec![ChangeRow { label, before, after, applies: ctx.t("at-once") }];
+        return vec![ChangeRow { label, before, after: after.into(), applies: ctx.t("at-once") }];
     }
 
     let codes = |rows: Vec<String>| if rows.is_empty() { None } else { Some(Inline::Codes(rows)) };
     let Some(key) = KEYS.iter().find(|key| key.name == change.key) else {
         // A list of names, or the names that conflict with the policy.
-        let names = listed.iter().map(|row| with_unicode_label(row)).collect();
-        let after = Line::from(change.new.clone()).and(codes(names));
+        let names: Vec<String> = listed.iter().map(|row| with_unicode_label(row)).collect();
+        let count = Line::from(change.new.clone());
+        let after = if names.len() > UNFOLDED_MAX {
+            let lines = names.into_iter().map(|name| Line::from(Inline::Code(name))).collect();
+            Cell::from(count).folded(ctx.t("rule-show-names"), lines)
+        } else {
+            Cell::from(count.and(codes(names)))
+        };
         let label = crate::field_changes::field_label(ctx, &change.key);
         return vec![ChangeRow {
             label,
@@ -133,7 +141,12 @@ fn change_rows(
     }
     let (removed, added): (Vec<_>, Vec<_>) = listed.into_iter().partition(|row| row.starts_with('-'));
     let label = policy_keys::label(ctx, key);
-    vec![ChangeRow { label, before: before.and(codes(removed)), after: after.and(codes(added)), applies }]
+    vec![ChangeRow {
+        label,
+        before: before.and(codes(removed)),
+        after: after.and(codes(added)).into(),
+        applies,
+    }]
 }
 
 /// A row of a list of names, such as `+ bücher: class gold`. The rest of the row can be a user's note, and stays as it is.
@@ -177,9 +190,9 @@ fn settings_card(ctx: &RequestContext, rows: Vec<ChangeRow>, is_new: bool, omitt
 
     let cells = |ChangeRow { label, before, after, applies }| {
         if is_new {
-            vec![Cell::from(label), after.into()]
+            vec![Cell::from(label), after]
         } else {
-            vec![Cell::from(label), before.into(), after.into(), applies.into()]
+            vec![Cell::from(label), before.into(), after, applies.into()]
         }
     };
     let table = Table::new(title.clone(), columns).with_rows(rows.into_iter().map(cells));

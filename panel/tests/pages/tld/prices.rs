@@ -82,7 +82,7 @@ async fn two_currencies_three_classes_premium_names_and_a_postponed_rise() {
     let rows = (0..count).map(|n| format!("name{n}.example,{}\r\n", ["Gold", "silver"][n % 2]));
     let sheet = format!("Domain,Price class\r\n{}", String::from_iter(rows));
     let review = upload(&harness, "example", &sheet).await;
-    assert_has(&review, &["class gold can’t be registered in EUR. Add its prices"]);
+    assert_has(&review, &["class gold can’t be registered in EUR. Add its prices", "<summary>Show names"]);
     apply(user, review).await;
 
     set_prices(user, "/zones/example/prices?currency=EUR&class=gold", &[], "500.00").await;
