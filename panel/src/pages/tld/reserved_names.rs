@@ -158,7 +158,9 @@ pub fn page(ctx: &RequestContext) -> Result<Page, PageError> {
     }
 
     let form = Form::review(ctx, PATH, ReservationForm::fields(ctx, tld_options(ctx)?, class_options(ctx)?));
-    let mut object = ObjectPage::new(ctx, page, PATH);
+    // The form starts with the TLD that the list shows.
+    let path = ListQuery::new(PATH, &["zone"], &ctx.query).url(&[]);
+    let mut object = ObjectPage::new(ctx, page, path);
     object.primary_form("change", ctx.t("reserved-change"), String::new(), form);
     Ok(object.finish())
 }

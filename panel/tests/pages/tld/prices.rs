@@ -182,6 +182,8 @@ async fn premium_names_keep_their_reservation_and_need_one_known_class() {
     let review = upload(&harness, "shop", "Domain,Price class\nbücher,gold\n").await;
     assert_has(&review, &["+ bücher: class gold"]);
 
+    assert_eq!(values(&user.open("/reserved?zone=shop > form=change").await.unwrap())["zone"], "shop");
+
     let form = "/reserved?form=change";
     apply(user, fill(user, form, &[("name", "books.shop"), ("class", "gold")]).await).await;
     assert_has(&user.get("/reserved?kind=class").await, &["for the auction", "500.00 EUR"]);
