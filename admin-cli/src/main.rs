@@ -294,7 +294,8 @@ async fn main() -> ExitCode {
         Err(mut error) => {
             let words: Vec<String> =
                 std::env::args_os().skip(1).map(|word| word.to_string_lossy().into_owned()).collect();
-            let hint = if error.use_stderr() { guesses::hint(&command_line(), &words) } else { None };
+            let is_help = error.exit_code() == 0;
+            let hint = if is_help { None } else { guesses::hint(&command_line(), &words) };
             if hint.is_some() {
                 // The parser goes by spelling alone: it takes `node` for `notice`.
                 error.remove(clap::error::ContextKind::SuggestedSubcommand);
