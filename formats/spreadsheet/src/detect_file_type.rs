@@ -58,7 +58,7 @@ pub fn file_kind(start: &[u8]) -> Option<FileKind> {
         return Some(found.map_or(FileKind::Binary, |(_, kind)| *kind));
     }
 
-    text_kind(&text.to_ascii_lowercase())
+    text_kind(text)
 }
 
 /// `infer` knows a workbook only if its parts have a certain order.
@@ -73,14 +73,15 @@ fn is_encrypted_message(start: &[u8]) -> bool {
 }
 
 fn text_kind(text: &str) -> Option<FileKind> {
+    let lowercase = text.to_ascii_lowercase();
     let follows = |first: char, next: fn(char) -> bool| {
         text.strip_prefix(first).is_some_and(|rest| rest.trim_start().starts_with(next))
     };
-    if text.starts_with("%pdf-") {
+    if text.starts_with("%PDF-") {
         Some(FileKind::Pdf)
-    } else if text.starts_with("-----begin pgp") {
+    } else if text.starts_with("-----BEGIN PGP") {
         Some(FileKind::Pgp)
-    } else if ["<!doctype html", "<html", "<table"].iter().any(|tag| text.starts_with(tag)) {
+    } else if ["<!doctype html", "<html", "<table"].iter().any(|tag| lowercase.starts_with(tag)) {
         Some(FileKind::Html)
     } else if follows('<', |c| c.is_ascii_alphabetic() || matches!(c, '?' | '!')) {
         Some(FileKind::Xml)
