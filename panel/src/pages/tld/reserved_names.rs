@@ -171,7 +171,7 @@ fn cli_command(input: &ReservationForm, tld: &str) -> String {
         "blocked" => format!("namingo-admin tld block {tld} --file FILE"),
         "free-blocked" => format!("namingo-admin tld unblock {tld} --file FILE"),
         "free-reserved" => format!("namingo-admin tld unreserve {tld} --file FILE"),
-        "class" | "free-class" => "namingo-admin tld apply FILE".to_owned(),
+        "class" | "free-class" => "namingo-admin tld plan FILE".to_owned(),
         _ => format!("namingo-admin tld reserve {tld} --file FILE"),
     }
 }
