@@ -113,11 +113,13 @@ async fn records(harness: &Harness, names: &[String]) -> Records {
     let messages = |handle| queue::oldest(&view, harness.registrar(handle).0, 100).unwrap();
 
     let undo = harness.get(APPROVER, &format!("/undo?user={AUTHOR}")).await.text;
+    // Each form that is shown has a random id.
+    let tags = undo.split("<main").nth(1).unwrap().split('<').filter(|tag| !tag.contains("name=\"once\""));
     Records {
         rows: rows.collect(),
         histories: names.iter().map(history).collect(),
         messages: [messages("alpha"), messages("beta")].concat(),
-        undo_review: undo.split("<main").nth(1).unwrap().to_owned(),
+        undo_review: Vec::from_iter(tags).join("<"),
     }
 }
 

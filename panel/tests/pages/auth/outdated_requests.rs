@@ -50,7 +50,7 @@ async fn a_second_request_for_a_tld_is_sent_again_and_keeps_the_first() {
 
     let shown_before = harness.get(APPROVER, "/approvals/2").await;
     assert_lacks(&harness.get(APPROVER, "/approvals/1").await, &["currency = ", "[]", "begins later"]);
-    assert_has(&harness.get(APPROVER, "/approvals/1").await, &["Registration", "or per restore"]);
+    assert_has(&harness.get(APPROVER, "/approvals/1").await, &["Registration", "excluding tax"]);
     assert_eq!(approve(&harness, 1).await.status, 303);
     assert_lacks(&harness.get(APPROVER, "/approvals/1").await, &["currency = ", "[]", "create EUR"]);
     assert_eq!(confirm(&harness, APPROVER, &shown_before).await.status, 422);
