@@ -387,9 +387,13 @@ pub async fn decide(ctx: RequestContext) -> PageResult {
         for (number, one) in all {
             commands.push((one.object, prepare_decision(&context, &input, number).await?.command));
         }
+        let action = if word == "refuse" && is_own(&ctx, &approval) { "withdraw" } else { word };
+        let button = ctx.t(&format!("approval-{action}"));
+        let request = self::title(&ctx, &Approval { object, ..approval });
         let batch = BulkProposal {
-            title: self::title(&ctx, &Approval { object, ..approval }),
-            button: ctx.t(&format!("approval-{word}")),
+            // Under the request's title alone, the result of a rejection would read as if the change was made.
+            title: if word == "refuse" { format!("{button}: {request}") } else { request },
+            button,
             reason: decision.reason,
             destructive: word == "refuse",
             back: to,

@@ -81,7 +81,9 @@ async fn each_decision_on_a_batch_says_what_it_covers() {
         422
     );
     let fields = [("say", "refuse"), ("all", "yes"), ("reason", "wrong list")];
-    confirm(&harness, APPROVER, &harness.post(APPROVER, "/approvals/2", &fields).await).await;
+    let review = harness.post(APPROVER, "/approvals/2", &fields).await;
+    assert_has(&review, &["Reject: Delete 2 domains"]);
+    confirm(&harness, APPROVER, &review).await;
     assert_eq!(pending(&harness), 0);
 
     let inbox = harness.get(AUTHOR, "/").await;
