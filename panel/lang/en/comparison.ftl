@@ -169,6 +169,7 @@ compared-discount = { token-discount }
 compared-disputes = { reports-disputes-counts }
 compared-domains = { abuse-domains }
 compared-email-address = { accounts-email }
+compared-encoding = { file-encoding }
 compared-end = { maintenance-end }
 compared-events = { dev-events }
 compared-expires = { expires }
