@@ -201,7 +201,11 @@ fn one_snapshot_is_enough_for_a_distant_edge_although_the_log_is_purged_at_once(
             }
         };
         world.kill(EDGES[0]);
-        write_and_purge(10).await;
+        for _ in 0..3 {
+            write_and_purge(3).await;
+            leader.store().freeze();
+        }
+        write_and_purge(3).await;
 
         let link = SlowLink { round_trip_ms: 600, ..SlowLink::default() };
         world.lock().network.links.of_node.insert(EDGES[0], link);
