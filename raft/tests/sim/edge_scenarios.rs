@@ -200,6 +200,8 @@ fn one_snapshot_is_enough_for_a_distant_edge_although_the_log_is_purged_at_once(
                 sleep_ms(200).await;
             }
         };
+        // Until a purge has seen that the edge is past its first snapshot, the log is kept for it.
+        write_and_purge(2).await;
         world.kill(EDGES[0]);
         for _ in 0..3 {
             write_and_purge(3).await;
