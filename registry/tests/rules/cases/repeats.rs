@@ -43,7 +43,7 @@ fn a_step_that_a_case_has_taken_changes_nothing() {
         &fixture,
         &Command::DomainCasesMerge(DomainCasesMerge { numbers: [3].into(), into: 1 }),
     );
-    assert_changes_once(&fixture, &act(1, CaseAction::Deadline { due: fixture.now().plus_ms(DAY) }));
+    assert_changes_once(&fixture, &act(1, CaseAction::Deadline { due: fixture.now().plus_ms(2 * DAY) }));
     assert_changes_once(&fixture, &measure(1, Measure::Hold));
     assert!(!is_unchanged(&fixture, &measure(2, Measure::Hold)), "each case has its own hold");
     assert_changes_once(&fixture, &act(1, CaseAction::AddDomains { names: vec!["b.example".into()] }));
