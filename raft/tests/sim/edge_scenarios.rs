@@ -203,11 +203,7 @@ fn one_snapshot_is_enough_for_a_distant_edge_although_the_log_is_purged_at_once(
         // Until a purge has seen that the edge is past its first snapshot, the log is kept for it.
         write_and_purge(2).await;
         world.kill(EDGES[0]);
-        for _ in 0..3 {
-            write_and_purge(3).await;
-            leader.store().freeze();
-        }
-        write_and_purge(3).await;
+        write_and_purge(10).await;
 
         let link = SlowLink { round_trip_ms: 600, ..SlowLink::default() };
         world.lock().network.links.of_node.insert(EDGES[0], link);
