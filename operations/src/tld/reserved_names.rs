@@ -192,7 +192,9 @@ async fn write_batch(context: &Context, mut batch: LabelBatch) -> Result<LabelsC
             async move { (label, context.execute(context.actor(), command).await) }
         })
         .collect();
-    let mut results = stream::iter(work).buffered(CONCURRENCY);
+    // A dry run reports its steps as they end, and its report must have the order of the list.
+    let concurrency = if context.is_dry_run() { 1 } else { CONCURRENCY };
+    let mut results = stream::iter(work).buffered(concurrency);
 
     let mut unapproved = BTreeSet::new();
     while let Some((label, result)) = results.next().await {
