@@ -3,6 +3,7 @@
 
 use super::{
     change_notes::note,
+    invalid_values::is_host_name,
     read_source_files::{SourceItem, find, lookup},
     refusal_lists::{ImportFinding, ImportFindings},
     source_index::{SourceIndex, registrars},
@@ -97,6 +98,7 @@ pub async fn check_external_references(
             };
 
             let refusal = match (here.contains(&name), sponsored.contains(&name)) {
+                (false, _) if kind == RecordKind::Host && !is_host_name(&name) => "has an invalid name",
                 (false, _) if index.has_unreadable(kind) => "is neither in a readable row nor here",
                 (false, _) => "is neither in the files nor here",
                 (true, false) => "is not in the files, and belongs to another registrar here",
