@@ -161,7 +161,9 @@ fn an_invalid_value_costs_only_its_part() {
     assert_eq!(report["refused"], 1);
     assert_eq!(noted(&report, "changed", "loses a contact"), ["two.xx"]);
 
-    fixture.import(&format!("{files} --default-email unknown@nic.example --notes notes.txt"));
+    let files = format!("{files} --default-email unknown@nic.example");
+    fixture.text(0, &format!("import dry-run {files} --notes notes.txt"));
+    fixture.import(&files);
     assert_has(
         &fixture.read("notes.txt"),
         &[
