@@ -28,7 +28,7 @@ use std::{
     net::{SocketAddr, TcpListener},
     sync::{
         Arc,
-        atomic::{AtomicBool, Ordering},
+        atomic::{AtomicBool, AtomicU64, Ordering},
     },
     thread::{self, sleep},
     time::{Duration, Instant},
@@ -203,8 +203,10 @@ fn run_queue_with(
     backend: impl Backend,
     settings: MailSettings,
 ) -> (tokio::runtime::Runtime, job::JobRegistry) {
+    // With the transaction ids of an earlier queue, results would count as recorded, and their mails would be repeated.
+    static BOOT: AtomicU64 = AtomicU64::new(7);
     let keys = Arc::new(fixture::keys());
-    let svtrids = Arc::new(SvTridGenerator::new(2, 7));
+    let svtrids = Arc::new(SvTridGenerator::new(2, BOOT.fetch_add(1, Ordering::Relaxed)));
     let runtime = tokio::runtime::Runtime::new().unwrap();
     let frame = job::JobRegistry::default();
     runtime.spawn(MailDispatcher { backend, keys, svtrids, settings }.run(frame.clone(), || true));
