@@ -7,6 +7,7 @@ use flate2::{Compression, bufread::DeflateDecoder, write::DeflateEncoder};
 use openraft::type_config::{TypeConfigExt, alias::InstantOf};
 use std::{
     io::{self, Read, Write},
+    mem,
     sync::Arc,
     thread,
     time::Duration,
@@ -18,7 +19,7 @@ use tokio::sync::mpsc;
 pub(crate) const UNPACKED_BYTES: usize = 256 << 10;
 /// The most compressed parts in flight.
 pub(crate) const WINDOW: usize = 64;
-/// The most parts waiting between the disk thread and the network.
+/// The most parts waiting between two threads of a transfer.
 pub(crate) const PARTS_AHEAD: usize = 4;
 /// One of the fast settings, because the node serves registrars meanwhile.
 const EFFORT: u32 = 2;
@@ -101,6 +102,12 @@ struct Part {
     encoded: Vec<u8>,
     /// Its size before it was encoded.
     length: usize,
+}
+
+impl Part {
+    fn new(bytes: &[u8], encoding: Encoding) -> io::Result<Part> {
+        Ok(Part { encoded: encoding.encode(bytes)?, length: bytes.len() })
+    }
 }
 
 /// The parts of a snapshot that is being sent. Dropping it ends the reading.
@@ -193,17 +200,8 @@ fn read_parts(
     match work {
         DiskWorkMode::Threads => {
             let (queue, parts) = mpsc::channel(PARTS_AHEAD);
-            let errors = queue.clone();
-            let mut writer = PartWriter { part: Vec::with_capacity(UNPACKED_BYTES), encoding, queue };
-            let writing = move || {
-                let written = source.write_with_permit(permit, &mut writer).map_err(io::Error::other);
-                if let Err(error) = written.and_then(|()| writer.send()) {
-                    // if nobody listens, the transfer is already over
-                    drop(writer.queue.blocking_send(Err(error)));
-                }
-            };
-            if let Err(error) = thread::Builder::new().name("snapshot".into()).spawn(writing) {
-                drop(errors.try_send(Err(error)));
+            if let Err(error) = spawn_threads(source, permit, encoding, queue.clone()) {
+                drop(queue.try_send(Err(error)));
             }
             parts
         }
@@ -213,9 +211,7 @@ fn read_parts(
 
             let (queue, parts) = mpsc::channel(all.len() / UNPACKED_BYTES + 2);
             for part in all.chunks(UNPACKED_BYTES) {
-                drop(
-                    queue.try_send(encoding.encode(part).map(|encoded| Part { encoded, length: part.len() })),
-                );
+                drop(queue.try_send(Part::new(part, encoding)));
             }
             if let Err(error) = written {
                 drop(queue.try_send(Err(error)));
@@ -225,11 +221,37 @@ fn read_parts(
     }
 }
 
+/// One thread reads and one encodes, because each alone can be slower than the link.
+fn spawn_threads(
+    source: Arc<Snapshot>,
+    permit: SnapshotPermit,
+    encoding: Encoding,
+    encoded: mpsc::Sender<io::Result<Part>>,
+) -> io::Result<()> {
+    let (queue, mut parts) = mpsc::channel::<io::Result<Vec<u8>>>(PARTS_AHEAD);
+    thread::Builder::new().name("snapshot-encode".into()).spawn(move || {
+        while let Some(part) = parts.blocking_recv() {
+            if encoded.blocking_send(part.and_then(|bytes| Part::new(&bytes, encoding))).is_err() {
+                return;
+            }
+        }
+    })?;
+
+    let mut writer = PartWriter { part: Vec::with_capacity(UNPACKED_BYTES), queue };
+    thread::Builder::new().name("snapshot".into()).spawn(move || {
+        let written = source.write_with_permit(permit, &mut writer).map_err(io::Error::other);
+        if let Err(error) = written.and_then(|()| writer.send()) {
+            // if nobody listens, the transfer is already over
+            drop(writer.queue.blocking_send(Err(error)));
+        }
+    })?;
+    Ok(())
+}
+
 /// Collects bytes into parts. Waits when the network is slower.
 struct PartWriter {
     part: Vec<u8>,
-    encoding: Encoding,
-    queue: mpsc::Sender<io::Result<Part>>,
+    queue: mpsc::Sender<io::Result<Vec<u8>>>,
 }
 
 impl PartWriter {
@@ -237,8 +259,7 @@ impl PartWriter {
         if self.part.is_empty() {
             return Ok(());
         }
-        let part = Part { encoded: self.encoding.encode(&self.part)?, length: self.part.len() };
-        self.part.clear();
+        let part = mem::replace(&mut self.part, Vec::with_capacity(UNPACKED_BYTES));
         self.queue.blocking_send(Ok(part)).map_err(|_| io::Error::new(io::ErrorKind::BrokenPipe, "cancelled"))
     }
 }
