@@ -104,11 +104,13 @@ impl Comparison {
     fn measure_year(&mut self) -> BenchResult {
         self.measure("a new edge joins at 150 ms (s)", EDGES, Version::add_edge)?;
         let joined = self.measure("an edge's files after its join (MiB)", 1, |it| Ok(it.edge_mib()))?;
+        self.measure("its state file alone (MiB)", 1, |it| it.edge_state_mib())?;
 
         self.measure("a year of renewals reaches the edges (s)", 1, Version::renew)?;
         self.measure("an edge's files at the end of that year (MiB)", 1, |it| Ok(it.edge_mib()))?;
         sleep(SETTLING_TIME);
         let edge = self.measure("an edge's files after that year (MiB)", 1, |it| Ok(it.edge_mib()))?;
+        self.measure("its state file alone, after that year (MiB)", 1, |it| it.edge_state_mib())?;
         let voter = self.measure("the voter's files after that year (MiB)", 1, |it| Ok(it.voter_mib()))?;
         self.add(edge.divided_by("an edge's files, against the voter's", voter));
         self.add(edge.divided_by("an edge's files, against those before the year", joined));

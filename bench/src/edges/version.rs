@@ -148,14 +148,24 @@ impl Version {
         files_mib(&self.edge_folder(FIRST_EDGE), FIRST_EDGE)
     }
 
+    /// The part of [`Version::edge_mib`] that is not log.
+    pub fn edge_state_mib(&self) -> Figure {
+        let folder = node_folder(&self.edge_folder(FIRST_EDGE), FIRST_EDGE);
+        Ok(mib(fs::metadata(folder.join(storage::STATE_FILE))?.blocks() * BLOCK_BYTES))
+    }
+
     pub fn voter_mib(&self) -> f64 {
         files_mib(&self.site.dev.data_dir, 1)
     }
 }
 
+fn node_folder(data_dir: &Path, node: u16) -> PathBuf {
+    data_dir.join(format!("node-{node}/main"))
+}
+
 /// The space of a node's state and log. The state file is sparse, so its length says little.
 fn files_mib(data_dir: &Path, node: u16) -> f64 {
-    let files = test_support::files_below(&data_dir.join(format!("node-{node}/main")));
+    let files = test_support::files_below(&node_folder(data_dir, node));
     // The node may delete a segment of its log meanwhile.
     let found = files.iter().filter_map(|path| fs::metadata(path).ok());
     mib(found.map(|file| file.blocks() * BLOCK_BYTES).sum())
