@@ -24,11 +24,17 @@ pub(crate) struct SnapshotSender<C: TypeConfig> {
     voter_waited: Mutex<Option<InstantOf<C>>>,
 }
 
+/// Where a snapshot stands in the log.
+#[derive(Clone, Copy)]
+pub(crate) struct SnapshotPosition {
+    pub(crate) index: u64,
+    /// openraft goes on after this entry. For an edge it can be before `index`: openraft doesn't know the newer snapshot.
+    pub(crate) resumes_after: u64,
+}
+
 /// A snapshot that is being sent to one peer, in one or more attempts.
 struct Transfer<C: TypeConfig> {
-    index: u64,
-    /// openraft goes on after this entry. For an edge it can be before `index`: openraft doesn't know the newer snapshot.
-    resumes_after: u64,
+    position: SnapshotPosition,
     /// When the first attempt began, the last part arrived, or the snapshot was installed.
     since: InstantOf<C>,
     /// When the last part arrived.
@@ -42,7 +48,7 @@ struct Transfer<C: TypeConfig> {
 impl<C: TypeConfig> Transfer<C> {
     /// Whether to keep log for this peer. It has everything up to `at`, and the log ends at `last`.
     fn is_wanted(&mut self, at: u64, last: u64, now: InstantOf<C>) -> bool {
-        if self.installed.is_none() && at >= self.index {
+        if self.installed.is_none() && at >= self.position.index {
             (self.installed, self.since, self.failures) = (Some(last), now, 0);
         }
         // the peer also needs what was written during the transfer
@@ -69,17 +75,15 @@ impl<C: TypeConfig> SnapshotSender<C> {
     }
 
     /// Called when an attempt starts. Returns whether it is the first with this snapshot.
-    pub(crate) fn begin(&self, peer: u64, index: u64, resumes_after: u64) -> bool {
+    pub(crate) fn begin(&self, peer: u64, position: SnapshotPosition) -> bool {
         let mut sender = self.to.lock();
         let known = sender.get(&peer);
-        if known.is_some_and(|sent| sent.index == index) {
+        if known.is_some_and(|sent| sent.position.index == position.index) {
             return false;
         }
         let failures = known.map_or(0, |sent| sent.failures);
-        sender.insert(
-            peer,
-            Transfer { index, resumes_after, since: C::now(), last_part: None, installed: None, failures },
-        );
+        sender
+            .insert(peer, Transfer { position, since: C::now(), last_part: None, installed: None, failures });
         true
     }
 
@@ -131,7 +135,7 @@ impl<C: TypeConfig> SnapshotSender<C> {
         };
         let at = |peer: &u64| matched.get(peer).copied().unwrap_or(0);
         sender.retain(|peer, sent| sent.is_wanted(at(peer), last, now));
-        sender.iter().map(|(peer, sent)| sent.resumes_after.max(at(peer))).min()
+        sender.iter().map(|(peer, sent)| sent.position.resumes_after.max(at(peer))).min()
     }
 }
 
@@ -148,6 +152,10 @@ mod tests {
     use super::*;
     use crate::LiveConfig;
 
+    fn position(index: u64) -> SnapshotPosition {
+        SnapshotPosition { index, resumes_after: index }
+    }
+
     #[test]
     fn waiting_voter_has_priority() {
         let sender = SnapshotSender::<LiveConfig>::default();
@@ -162,15 +170,15 @@ mod tests {
     fn log_is_kept_for_a_transfer_while_this_node_leads_and_for_an_hour() {
         let sender = SnapshotSender::<LiveConfig>::default();
         let matched = BTreeMap::from([(2, 50), (3, 0)]);
-        assert!(sender.begin(2, 100, 100) && sender.begin(3, 80, 80));
-        assert!(!sender.begin(3, 80, 80), "another attempt with the same snapshot");
+        assert!(sender.begin(2, position(100)) && sender.begin(3, position(80)));
+        assert!(!sender.begin(3, position(80)), "another attempt with the same snapshot");
         let now = LiveConfig::now();
         let last = 90_000;
         assert_eq!(sender.keep_from(Some(&matched), last, now), Some(80));
         sender.record_progress(2, now + KEEP_LIMIT);
         assert_eq!(sender.keep_from(Some(&matched), last, now + KEEP_LIMIT), Some(100));
         assert_eq!(sender.keep_from(Some(&matched), last, now + 2 * KEEP_LIMIT), None);
-        assert!(sender.begin(2, 100, 100));
+        assert!(sender.begin(2, position(100)));
         assert_eq!(sender.keep_from(None, last, LiveConfig::now()), None);
         assert_eq!(
             sender.keep_from(Some(&matched), last, LiveConfig::now()),
@@ -182,7 +190,7 @@ mod tests {
     #[test]
     fn log_is_kept_for_a_receiver_until_it_has_what_was_written_meanwhile() {
         let sender = SnapshotSender::<LiveConfig>::default();
-        assert!(sender.begin(2, 100, 100));
+        assert!(sender.begin(2, position(100)));
         let now = LiveConfig::now();
         let minutes = |n: u32| now + Duration::from_secs(60) * n;
         let kept = |at, last, now| sender.keep_from(Some(&BTreeMap::from([(2, at)])), last, now);
@@ -190,10 +198,10 @@ mod tests {
         assert_eq!(kept(100, 90_000, minutes(59)), Some(100), "installed, and far behind");
         assert_eq!(kept(40_000, 95_000, minutes(118)), Some(40_000), "it has an hour more");
         assert_eq!(kept(95_000, 95_900, minutes(118)), None, "it is back");
-        assert!(sender.begin(2, 100, 100));
+        assert!(sender.begin(2, position(100)));
         assert_eq!(kept(100, 200, now), Some(100), "a few entries are needed just as much");
         assert_eq!(kept(200, 201, now), None);
-        assert!(sender.begin(2, 100, 100));
+        assert!(sender.begin(2, position(100)));
         assert_eq!(kept(100, 90_000, now), Some(100));
         assert_eq!(kept(200, 90_000, minutes(60)), None, "and no longer");
     }
@@ -203,17 +211,17 @@ mod tests {
         let sender = SnapshotSender::<LiveConfig>::default();
         let attempts = 100..110;
         let failures = |index| {
-            assert!(sender.begin(2, index, index), "each with a newer snapshot");
+            assert!(sender.begin(2, position(index)), "each with a newer snapshot");
             sender.record_failure(2).as_secs()
         };
         let waited: Vec<u64> = attempts.map(failures).collect();
         assert_eq!(waited, [0, 1, 2, 4, 8, 16, 32, 32, 32, 32]);
         assert!(retry_pause(u32::MAX) == RETRY_MAX);
-        sender.begin(3, 100, 100);
+        sender.begin(3, position(100));
         assert_eq!(sender.record_failure(3), Duration::ZERO, "another peer");
         let installed = BTreeMap::from([(2, 200), (3, 0)]);
         sender.keep_from(Some(&installed), 90_000, LiveConfig::now());
-        sender.begin(2, 300, 300);
+        sender.begin(2, position(300));
         assert_eq!(sender.record_failure(2), Duration::ZERO);
     }
 }

@@ -19,7 +19,7 @@ use crate::{
             DiskWorkMode, Encoding, OutgoingParts, PART_TIMEOUT, PARTS_AHEAD, PartReader, RESUME_TIMEOUT,
             RETRY_PAUSE, ReceivedPart, WINDOW, wait_to_retry,
         },
-        snapshot_tracker::SnapshotSender,
+        snapshot_tracker::{SnapshotPosition, SnapshotSender},
         tracker::LeaderState,
         validation::InvalidMessage,
     },
@@ -76,8 +76,10 @@ impl<C: TypeConfig, N: Network> OutgoingSnapshot<'_, C, N> {
         };
 
         let announced = SnapshotOffer::new(vote, snapshot.meta, source.header());
-        if self.snapshot_sender.begin(self.id, announced.index, resumes_after.map_or(0, |id| id.index)) {
-            tracing::info!(to = self.id, index = announced.index, "sending a snapshot");
+        let index = announced.index;
+        let position = SnapshotPosition { index, resumes_after: resumes_after.map_or(0, |id| id.index) };
+        if self.snapshot_sender.begin(self.id, position) {
+            tracing::info!(to = self.id, index, "sending a snapshot");
         }
 
         // check this before anything is sent: a receiver deletes its previous data when a new transfer begins
@@ -90,7 +92,6 @@ impl<C: TypeConfig, N: Network> OutgoingSnapshot<'_, C, N> {
             StreamingError::Unreachable(Unreachable::new(&e))
         })?;
 
-        let index = announced.index;
         let begin = PeerRequest::SnapshotBegin(Box::new(announced));
         let sent = match self.call::<u64>(&begin, BEGIN_TIMEOUT).await {
             Ok(transfer) => self.complete(vote, transfer, index, source, permit).await,
