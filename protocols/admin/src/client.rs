@@ -369,5 +369,14 @@ fn decode<T: DeserializeOwned>(status: StatusCode, body: &[u8]) -> Result<T, Cal
     if status == StatusCode::OK {
         return serde_json::from_slice(body).map_err(garbled);
     }
-    Err(CallError::Failed(serde_json::from_slice(body).map_err(garbled)?))
+
+    let mut failure: ApiError = serde_json::from_slice(body).map_err(garbled)?;
+    // The request was well-formed, so it most likely has a field that is newer than the node.
+    if failure.reason == "body" {
+        failure.message = format!(
+            "the node can't read this request ({}). If it runs an earlier version, upgrade it, or use its own namingo-admin",
+            failure.message
+        );
+    }
+    Err(CallError::Failed(failure))
 }

@@ -139,7 +139,7 @@ fn assert_full_reports_work(registry: &TestCluster, mix: &Mix) {
     }
 }
 
-/// Each node is asked by the `namingo-admin` of the other release.
+/// Each node is asked by the `namingo-admin` of the other release. Only today's node takes a file's bytes.
 fn assert_statements_are_read(registry: &TestCluster, mix: &Mix) {
     let file = registry.data_dir.join("statement.csv");
     std::fs::write(&file, b"date,amount,currency,payer,description\n2027-01-04,7.00,EUR,M\xfcller,thanks\n")
@@ -148,7 +148,11 @@ fn assert_statements_are_read(registry: &TestCluster, mix: &Mix) {
         let mut command = Command::new(other_release.with_file_name("namingo-admin"));
         command.arg("--data-dir").arg(&registry.data_dir).args(["--node", node, "billing", "import"]);
         let output = command.arg(&file).args(["--encoding", "windows-1252", "--dry-run"]).output().unwrap();
-        assert!(String::from_utf8_lossy(&output.stdout).contains("Müller"), "{output:?}");
+        if *other_release == old_program() {
+            assert!(String::from_utf8_lossy(&output.stdout).contains("Müller"), "{output:?}");
+        } else {
+            assert!(String::from_utf8_lossy(&output.stderr).contains("upgrade it"), "{output:?}");
+        }
     }
 }
 

@@ -11,9 +11,7 @@ use crate::{
 use admin::{CallError, Client};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use clap::Args;
-use finance::StatementFiles;
-use operations::{BankTransactionStatus, BankTransactionView, CsvChoices, ImportStatement, StatementFile};
-use registry::billing::BankCsvFormats;
+use operations::{BankTransactionStatus, BankTransactionView, CsvChoices, ImportStatement};
 use std::path::PathBuf;
 
 #[derive(Debug, Args)]
@@ -34,39 +32,20 @@ pub struct ImportStatementArgs {
 
 impl ImportStatementArgs {
     pub async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
-        let invalid = |error: &dyn std::fmt::Display| {
-            CliError::Usage(format!("{}\nNothing was imported.", located(&self.file, None, error)))
-        };
-
         let bytes = input::read_bytes(&self.file, finance::STATEMENT_BYTES_MAX as u64)?;
         let request = ImportStatement {
             file: Some(STANDARD.encode(&bytes)),
             encoding: self.encoding.named.map(String::from),
-            currency: self.currency.clone(),
-            csv: self.csv.clone(),
+            currency: self.currency,
+            csv: self.csv,
             dry_run: self.dry_run,
             ..ImportStatement::default()
         };
-        let mut answer = client.call(&request).await;
 
-        // During an upgrade, the node can be one of 0.9.0, which takes only texts.
-        if let Err(CallError::Failed(failure)) = &answer
-            && failure.reason == "body"
-            && failure.message.contains("unknown field `file`")
-        {
-            let read = StatementFiles::read(&bytes, self.encoding.named, &BankCsvFormats::new())
-                .map_err(|error| invalid(&error))?;
-            let files = read.files.into_iter().map(|(name, statement)| StatementFile { name, statement });
-            let texts = ImportStatement { files: files.collect(), file: None, encoding: None, ..request };
-            answer = client.call(&texts).await;
-            if let Ok(result) = &mut answer {
-                result.notices.extend(read.notices);
-            }
-        }
-
-        let result = match answer {
+        let result = match client.call(&request).await {
             Err(CallError::Failed(failure)) if failure.reason == "statement" => {
-                return Err(invalid(&failure.message));
+                let problem = located(&self.file, None, &failure.message);
+                return Err(CliError::Usage(format!("{problem}\nNothing was imported.")));
             }
             result => result?,
         };
