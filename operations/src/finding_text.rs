@@ -62,10 +62,8 @@ impl FindingText {
 
     /// Whether it is the template of `pattern`, with the same values. The pattern may leave variables out.
     pub(crate) fn matches(&self, pattern: &FindingText) -> bool {
-        use FindingText::Template;
-        let (Template { id, values }, Template { id: wanted_id, values: wanted }) = (self, pattern) else {
-            return false;
-        };
+        let FindingText::Template { id, values } = self else { return false };
+        let FindingText::Template { id: wanted_id, values: wanted } = pattern else { return false };
         id == wanted_id && wanted.iter().all(|value| values.contains(value))
     }
 }

@@ -315,8 +315,8 @@ impl<'v> Exporter<'v> {
                     addresses: server.addresses.iter().map(ToString::to_string).collect(),
                 })
                 .collect(),
-            ds: found.ds.iter().filter(|_| !is_keyed).map(DsDataRecord::from).collect(),
-            keys: found.keys.iter().filter(|_| is_keyed).map(export_key).collect(),
+            ds: if is_keyed { Vec::new() } else { found.ds.iter().map(DsDataRecord::from).collect() },
+            keys: if is_keyed { found.keys.iter().map(export_key).collect() } else { Vec::new() },
             unreadable_dnssec: Vec::new(),
             rgp: self.rgp(found),
             // without a class, an import would take that of the premium list

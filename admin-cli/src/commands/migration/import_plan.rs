@@ -280,7 +280,7 @@ impl ImportPlan {
                 return repeated.map(|id| format!("another registrar of the files has the IANA ID {id}"));
             }
             ObjectRecord::Domain(domain) if index.parents.contains(&item.name) => {
-                if let Some(host) = unreachable_server(index, domain).filter(|_| !exists) {
+                if !exists && let Some(host) = unreachable_server(index, domain) {
                     return Some(format!(
                         "has no name server that can be reached: {host} has no public address"
                     ));

@@ -17,12 +17,12 @@ pub struct UnreadableName {
 impl UnreadableName {
     /// Those in the row of a domain, a host or a reserved name.
     pub fn all(kind: RecordKind, error: &RecordError) -> Vec<UnreadableName> {
-        let text = error
-            .text_with_name()
-            .filter(|_| matches!(kind, RecordKind::Domain | RecordKind::Host | RecordKind::Reserved));
+        if !matches!(kind, RecordKind::Domain | RecordKind::Host | RecordKind::Reserved) {
+            return Vec::new();
+        }
         let cause = excerpt(&error.to_string());
         let with_cause = |name| UnreadableName { name, cause: cause.clone() };
-        names_in(text.unwrap_or_default()).map(with_cause).collect()
+        names_in(error.text_with_name().unwrap_or_default()).map(with_cause).collect()
     }
 
     /// Those in a row that belongs to no object.

@@ -88,7 +88,7 @@ fn has_word(ctx: &RequestContext, row: &JournalRow, typed: &str) -> bool {
     let stored = if typed.is_ascii() { typed.to_owned() } else { idn::pasted_name(typed).to_lowercase() };
     let word = stored.as_str();
     let shows = |text: &str| text.to_lowercase().contains(typed);
-    let approver = row.approver.as_ref().filter(|_| ctx.is_staff());
+    let approver = if ctx.is_staff() { row.approver.as_ref() } else { None };
 
     row.object.to_lowercase().contains(word)
         || row.command.contains(word)

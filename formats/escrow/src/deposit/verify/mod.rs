@@ -290,7 +290,7 @@ impl Verifier<'_> {
 
             match object(kind, element, Diagnostics::default().at(location)) {
                 Ok(record) => {
-                    if let Some(error) = unreadable_part(&record).filter(|_| is_valid) {
+                    if is_valid && let Some(error) = unreadable_part(&record) {
                         self.findings.invalid(location, error);
                     }
                     self.objects.add(&record, self.expected, self.verdict.watermark, &mut self.findings);
