@@ -3,7 +3,7 @@
 use super::{URN, xml_element::Element};
 use crate::{
     census::element_key,
-    counting_reader::{CountingReader, ReadCounter},
+    counting_reader::CountingReader,
     error::{FileLocation, SourceError, display_name},
     input_file::InputFile,
     source_report::Diagnostics,
@@ -11,6 +11,7 @@ use crate::{
 use decoding::TextReader;
 use quick_xml::{
     NsReader, XmlVersion,
+    escape::resolve_xml_entity,
     events::{BytesStart, Event},
     name::ResolveResult,
 };
@@ -38,7 +39,6 @@ type BufferedText = BufReader<TextReader<Box<dyn Read>>>;
 pub(super) struct XmlReader {
     reader: NsReader<CountingReader<BufferedText>>,
     buffer: Vec<u8>,
-    count: ReadCounter,
     file: Arc<str>,
 }
 
@@ -59,16 +59,14 @@ impl XmlReader {
     /// `path` is what messages call the bytes.
     pub fn new(bytes: Box<dyn Read>, path: &Path) -> Result<XmlReader, SourceError> {
         let text = decoding::reader(bytes, None).map_err(|cause| SourceError::in_file(path, cause))?;
-        let count = ReadCounter::default();
-        let counted = CountingReader::new(text, count.clone());
-        let mut reader = NsReader::from_reader(counted);
+        let mut reader = NsReader::from_reader(CountingReader::new(text));
         // then every element has an end
         reader.config_mut().expand_empty_elements = true;
-        Ok(XmlReader { reader, buffer: Vec::new(), count, file: display_name(path) })
+        Ok(XmlReader { reader, buffer: Vec::new(), file: display_name(path) })
     }
 
     pub fn location(&self) -> FileLocation {
-        FileLocation { file: self.file.clone(), line: self.count.line() }
+        FileLocation { file: self.file.clone(), line: self.reader.get_ref().line }
     }
 
     fn error(&self, message: impl fmt::Display) -> SourceError {
@@ -78,14 +76,15 @@ impl XmlReader {
     pub fn next(&mut self) -> Result<XmlEvent, SourceError> {
         loop {
             self.buffer.clear();
-            self.count.end_token();
-            let location = FileLocation { file: self.file.clone(), line: self.count.line() };
-            let event = self.reader.read_resolved_event_into(&mut self.buffer);
-            let at = || FileLocation { file: self.file.clone(), line: self.count.line() };
-            let (namespace, event) = event.map_err(|cause| SourceError::at(&at(), malformed(&cause)))?;
+            self.reader.get_mut().end_token();
+            let location = self.location();
+            let event = self.reader.read_event_into(&mut self.buffer);
+            // The event borrows the buffer, so `location` can't be called.
+            let at = || FileLocation { file: self.file.clone(), line: self.reader.get_ref().line };
 
-            match event {
+            match event.map_err(|cause| SourceError::at(&at(), malformed(&cause)))? {
                 Event::Start(tag) | Event::Empty(tag) => {
+                    let (namespace, _) = self.reader.resolver().resolve_element(tag.name());
                     let element = parse_start_tag(&tag, &namespace)
                         .map_err(|message| SourceError::at(&at(), message))?;
                     return Ok(XmlEvent::Start(element, at()));
@@ -94,21 +93,14 @@ impl XmlReader {
                 Event::Text(text) => return Ok(XmlEvent::Text(text.xml10_content().into_owned())),
                 Event::CData(text) => return Ok(XmlEvent::Text(text.xml10_content().into_owned())),
                 Event::GeneralRef(reference) => {
-                    let text = match (reference.resolve_char_ref(), &*reference.xml10_content()) {
-                        (Ok(Some(c)), _) => c.to_string(),
-                        (_, "amp") => "&".into(),
-                        (_, "lt") => "<".into(),
-                        (_, "gt") => ">".into(),
-                        (_, "quot") => "\"".into(),
-                        (_, "apos") => "'".into(),
-                        _ => {
-                            return Err(SourceError::at(
-                                &at(),
-                                "an entity that XML does not define: write the text itself",
-                            ));
-                        }
+                    if let Ok(Some(c)) = reference.resolve_char_ref() {
+                        return Ok(XmlEvent::Text(c.to_string()));
+                    }
+                    let Some(text) = resolve_xml_entity(&reference.xml10_content()) else {
+                        let message = "an entity that XML does not define: write the text itself";
+                        return Err(SourceError::at(&at(), message));
                     };
-                    return Ok(XmlEvent::Text(text));
+                    return Ok(XmlEvent::Text(text.to_owned()));
                 }
                 Event::DocType(_) => {
                     return Err(SourceError::at(&location, "a DOCTYPE is not allowed: a deposit has none"));
