@@ -3,10 +3,13 @@
 //! The census shares only the decoding with the readers, so it can't repeat their mistakes. It knows nothing of quotes,
 //! separators or namespaces: a row that a reader swallows is still a line here.
 
-use crate::{error::SourceError, input_file::InputFile};
+use crate::{
+    error::SourceError,
+    input_file::{InputFile, for_each_chunk},
+};
 use calamine::{DataRef, Xlsx, XlsxError};
 use decoding::Encoding;
-use std::{collections::BTreeMap, io::BufRead, path::Path};
+use std::{collections::BTreeMap, path::Path};
 
 /// How many different element names a deposit may have.
 pub(crate) const NAMES_MAX: usize = 2000;
@@ -161,15 +164,8 @@ fn for_each_byte(
 ) -> Result<(), SourceError> {
     let path = &file.path;
     let opened = file.open().map_err(SourceError::io(path))?;
-    let mut input = decoding::reader(opened, encoding).map_err(|cause| SourceError::in_file(path, cause))?;
-    loop {
-        let bytes = input.fill_buf().map_err(SourceError::io(path))?;
-        bytes.iter().copied().for_each(&mut visit);
-        match bytes.len() {
-            0 => return Ok(()),
-            length => input.consume(length),
-        }
-    }
+    let input = decoding::reader(opened, encoding).map_err(|cause| SourceError::in_file(path, cause))?;
+    for_each_chunk(input, |chunk| chunk.iter().copied().for_each(&mut visit)).map_err(SourceError::io(path))
 }
 
 #[cfg(test)]

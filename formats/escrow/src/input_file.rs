@@ -15,6 +15,7 @@ use std::{
 const MEMBERS_MAX: usize = 1000;
 /// How much is read of an entry that describes the next file.
 const EXTENSION_BYTES_MAX: u64 = 64 << 10;
+const CHUNK_BYTES: usize = 1 << 20;
 
 /// Opens a tar archive from its first byte. It is called for every pass.
 pub type ArchiveOpener = Box<dyn Fn() -> io::Result<Box<dyn Read + Send>> + Send + Sync>;
@@ -141,6 +142,17 @@ impl InputFile {
 
     fn member(&self, archive: &DepositArchive) -> Option<(u64, u64)> {
         archive.0.members.get(&crate::list_input_files::file_name(&self.path)).copied()
+    }
+}
+
+/// Gives `visit` all that `input` has, piece by piece.
+pub(crate) fn for_each_chunk(mut input: impl Read, mut visit: impl FnMut(&[u8])) -> io::Result<()> {
+    let mut buffer = vec![0; CHUNK_BYTES];
+    loop {
+        match input.read(&mut buffer)? {
+            0 => return Ok(()),
+            read => visit(&buffer[..read]),
+        }
     }
 }
 

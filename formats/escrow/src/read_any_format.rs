@@ -6,7 +6,7 @@ use crate::{
     completion::{Completion, Survey, ZoneView},
     deposit::Deposit,
     error::{FileLocation, SourceError},
-    input_file::{DepositArchive, InputFile},
+    input_file::{DepositArchive, InputFile, for_each_chunk},
     list_input_files,
     plain_csv::TableSet,
     source_report::{Diagnostics, SourceReport},
@@ -18,7 +18,6 @@ use spreadsheet::{ColumnChoice, FileKind};
 use std::{
     collections::BTreeMap,
     fmt,
-    io::Read,
     path::{Path, PathBuf},
 };
 
@@ -371,17 +370,9 @@ impl RecordSource {
         files.sort_by(|one, other| one.path.cmp(&other.path));
         files.dedup_by(|one, other| one.path == other.path);
         let mut context = Context::new(&SHA256);
-        let mut buffer = vec![0; 1 << 20];
         for input in &files {
-            let path = &input.path;
-            let mut file = input.open().map_err(SourceError::io(path))?;
-            loop {
-                let read = file.read(&mut buffer).map_err(SourceError::io(path))?;
-                if read == 0 {
-                    break;
-                }
-                context.update(&buffer[..read]);
-            }
+            let file = input.open().map_err(SourceError::io(&input.path))?;
+            for_each_chunk(file, |chunk| context.update(chunk)).map_err(SourceError::io(&input.path))?;
         }
         let mut digest = [0; 32];
         digest.copy_from_slice(context.finish().as_ref());

@@ -3,14 +3,14 @@
 use super::xml_element::Element;
 use crate::{
     error::{self, FileLocation, SourceError},
-    input_file::InputFile,
+    input_file::{InputFile, for_each_chunk},
     list_input_files::file_name,
     source_report::sanitize,
 };
 use data_encoding::HEXUPPER;
 use decoding::{DecodeError, Encoding};
 use ring::digest::{Context, SHA256};
-use std::{fmt::Write, io::Read, sync::Arc};
+use std::{fmt::Write, sync::Arc};
 
 /// How many fields a file may have. A row has a bit for each.
 const FIELDS_MAX: usize = 100;
@@ -174,25 +174,14 @@ fn file(element: &Element, xml: &InputFile) -> Result<CsvFile, DefinitionError> 
     Ok(CsvFile { name: error::display_name(&input.path), input, encoding, checksum })
 }
 
-fn for_each_chunk(input: &InputFile, mut visit: impl FnMut(&[u8])) -> std::io::Result<()> {
-    let mut file = input.open()?;
-    let mut buffer = vec![0; 1 << 20];
-    loop {
-        match file.read(&mut buffer)? {
-            0 => return Ok(()),
-            read => visit(&buffer[..read]),
-        }
-    }
-}
-
 pub(super) fn crc32(input: &InputFile) -> std::io::Result<String> {
     let mut sum = crc32fast::Hasher::new();
-    for_each_chunk(input, |chunk| sum.update(chunk))?;
+    for_each_chunk(input.open()?, |chunk| sum.update(chunk))?;
     Ok(format!("{:08X}", sum.finalize()))
 }
 
 fn sha256(input: &InputFile) -> std::io::Result<String> {
     let mut sum = Context::new(&SHA256);
-    for_each_chunk(input, |chunk| sum.update(chunk))?;
+    for_each_chunk(input.open()?, |chunk| sum.update(chunk))?;
     Ok(HEXUPPER.encode(sum.finish().as_ref()))
 }
