@@ -1,6 +1,6 @@
 //! Amounts of money as written by hand or by spreadsheets.
 
-use crate::{error::quoted, expected_columns::narrow, split_csv_cells::trim};
+use crate::{error::quoted, expected_columns::narrow, parse_dates::is_digits, split_csv_cells::trim};
 
 /// Why a text is not an amount. The message has the value and the remedy.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -91,10 +91,6 @@ fn signed(text: &str) -> (bool, &str) {
         Some(rest) => (true, rest.trim()),
         None => (false, text.strip_prefix('+').unwrap_or(text).trim()),
     }
-}
-
-fn is_digits(text: &str) -> bool {
-    !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
 }
 
 /// The digits of a whole number, which may be grouped as 1,234,567 or, in India, as 12,34,567.

@@ -6,6 +6,7 @@
 
 use crate::{
     expected_columns::{ESCAPED, is_null},
+    parse_dates::is_digits,
     split_csv_cells::{is_padding, trim},
 };
 use std::{
@@ -25,7 +26,6 @@ pub enum CsvCell<'t> {
 impl<'t> CsvCell<'t> {
     /// For a column that holds amounts or text: a decimal number is plain.
     pub fn number_or_text(text: &'t str) -> CsvCell<'t> {
-        let is_digits = |part: &str| !part.is_empty() && part.bytes().all(|byte| byte.is_ascii_digit());
         let is_number = text.strip_prefix('-').unwrap_or(text).splitn(2, '.').all(is_digits);
         if is_number { CsvCell::Plain(text) } else { CsvCell::Text(text) }
     }
