@@ -120,6 +120,17 @@ async fn names_of_a_zone_are_reserved_until_an_import_brings_them() {
 }
 
 #[tokio::test]
+async fn a_domain_that_never_expires_is_not_left_out() {
+    let node = start().await;
+    write(&node, "files/domains.csv", "name,expiry,registrar\nforever.xa,9999-12-31,alpha\n");
+    let done = import(&node, 1, "files").await;
+
+    let domains = export(&node).await.remove("domains").unwrap();
+    let expiry = domains.cell("forever.xa", "expiry");
+    assert!(expiry.is_some_and(|expiry| expiry.starts_with("9999-12-30T")), "{expiry:?}: {done}");
+}
+
+#[tokio::test]
 async fn names_are_reserved_even_if_no_row_can_be_read() {
     let node = start().await;
     let rows = "alpha,never,date.xa\nalpha,2030-01-31,a@mail.xa,wide.xa\nalpha,#REF!,formula.xa\n\
