@@ -142,12 +142,9 @@ impl Query for ShowBulkJob {
         let limit = limit.unwrap_or(LIMIT_DEFAULT).clamp(1, BULK_ITEMS_MAX);
         scan(context.view().await?, move |view| {
             let job = bulk::by_number(view, number)?.filter(|job| is_visible(job, reader));
-            let job = BulkJobView::new(
-                view,
-                reader,
-                number,
-                job.ok_or_else(|| not_found(&format!("bulk job {number}")))?,
-            )?;
+            let job = job.ok_or_else(|| not_found(&format!("bulk job {number}")))?;
+            let reviewed = job.order.reviewed;
+            let job = BulkJobView::new(view, reader, number, job)?;
             let mut details = BulkJobDetails { job, items: Vec::new(), next: None };
             if only_left && details.job.left == 0 {
                 return Ok(details);
@@ -164,7 +161,7 @@ impl Query for ShowBulkJob {
                     details.next = last;
                     break;
                 }
-                details.items.push(BulkItemView::new(result, Vec::new()));
+                details.items.push(BulkItemView::new(view, result, reviewed, Vec::new())?);
                 last = Some(index);
             }
             Ok(details)
@@ -174,7 +171,12 @@ impl Query for ShowBulkJob {
 }
 
 /// All items of a job so far, read one at a time. Check with [`ShowBulkJob`] that the user may see them.
-pub fn bulk_job_items(view: &View, number: u64) -> impl Iterator<Item = Result<BulkItemView, StorageError>> {
+/// `reviewed` is that of its order.
+pub fn bulk_job_items(
+    view: &View,
+    number: u64,
+    reviewed: u64,
+) -> impl Iterator<Item = Result<BulkItemView, StorageError>> {
     let rows = view.range(&BULK_RESULT, (number, 0)..=(number, u64::MAX));
-    rows.map(|row| row.map(|(_, result)| BulkItemView::new(result, Vec::new())))
+    rows.map(move |row| row.and_then(|(_, result)| BulkItemView::new(view, result, reviewed, Vec::new())))
 }

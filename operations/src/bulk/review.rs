@@ -4,7 +4,10 @@ use super::BulkWorkSpec;
 use crate::{ApiError, Caveat, Context, Open, Query, context::scan, dry_run::overrides::override_caveats};
 use registry::{
     ObjectKind, Refusal,
-    bulk::{self, BulkField, BulkKind, BulkResult, BulkStart, BulkWork, ChangeGroup, LeftReason, PlanError},
+    bulk::{
+        self, BulkField, BulkKind, BulkResult, BulkStart, BulkWork, ChangeGroup, LeftReason, PlanError,
+        TransferAdvice,
+    },
     registrar,
 };
 use schemars::JsonSchema;
@@ -128,26 +131,39 @@ pub struct BulkItemView {
     /// For callers in the same process. It is not sent.
     #[serde(skip)]
     pub refusal: Option<Box<Refusal>>,
+    /// Likewise.
+    #[serde(skip)]
+    pub transfer_advice: Option<TransferAdvice>,
 }
 
 impl BulkItemView {
-    pub(super) fn new(result: BulkResult, value: Vec<String>) -> BulkItemView {
+    /// `reviewed` is the log index of the job's review.
+    pub(super) fn new(
+        view: &View,
+        result: BulkResult,
+        reviewed: u64,
+        value: Vec<String>,
+    ) -> Result<BulkItemView, StorageError> {
+        let transfer_advice = TransferAdvice::of(view, &result, reviewed)?;
         let BulkResult { position, left, refusal } = result;
         let kind = match position.kind {
             ObjectKind::Host => "host",
             ObjectKind::Contact => "contact",
             _ => "domain",
         };
-        let advice = || left.map(LeftReason::advice).unwrap_or_default().to_owned();
-        BulkItemView {
+        let advice = transfer_advice.map(TransferAdvice::advice).or(left.map(LeftReason::advice));
+        Ok(BulkItemView {
             kind: kind.into(),
             object: position.object,
             field: position.field.into(),
             value,
             left: left.map(Open::from),
-            detail: refusal.as_ref().map_or_else(advice, ToString::to_string),
+            detail: refusal
+                .as_ref()
+                .map_or_else(|| advice.unwrap_or_default().to_owned(), ToString::to_string),
             refusal: refusal.map(Box::new),
-        }
+            transfer_advice,
+        })
     }
 }
 
@@ -262,8 +278,8 @@ impl BulkReview {
                 .items
                 .into_iter()
                 .take(limit)
-                .map(|it| BulkItemView::new(it.result, it.value))
-                .collect(),
+                .map(|it| BulkItemView::new(view, it.result, order.reviewed, it.value))
+                .collect::<Result<_, _>>()?,
             fees: plan.fees.iter().map(ToString::to_string).collect(),
             new_registrants: plan.new_registrants,
             verifications: plan.verifications,

@@ -12,6 +12,7 @@ mod review;
 mod runner;
 mod start;
 mod step;
+mod transfer_advice;
 mod undo;
 
 pub use cancel::BulkCancel;
@@ -21,6 +22,7 @@ pub use runner::BulkRunner;
 pub use start::{BulkStart, BulkWork, Portfolio, RUNNING_MAX};
 pub(crate) use step::run_step;
 pub use step::{BulkAction, BulkChange, BulkItem, BulkStep};
+pub use transfer_advice::TransferAdvice;
 
 use crate::{
     Actor, ObjectKind, Refusal, RegistrarId, Reply, Timestamp,
@@ -72,12 +74,12 @@ words! {
     #[derive(Serialize, Deserialize)]
     pub enum LeftReason {
         ChangedSince = "changed_since" => "somebody has changed it since; check its history, and correct it by hand",
-        Transferred = "transferred" => "it has another sponsor now; move it back, and undo again",
+        Transferred = "transferred" => "its sponsor has changed; if a domain is still at the wrong one, staff can move it back, and undo again",
         Created = "created" => "a create is not undone; delete the object if nobody wants it",
         Renewed = "renewed" => "added years stay; staff can refund their charge",
         LostYears = "lost_years" => "years were lost; renew the domain, for which staff can waive the fee",
         Restored = "restored" => "a single restore is not undone; delete the domain again",
-        Gone = "gone" => "the object, or one that it needs, is gone for good; create it again",
+        Gone = "gone" => "the object, or one that it needs, is gone for good; create it again if its name is available",
         ServerStatus = "server_status" => "server statuses are not undone; change them with their hold, lock or case",
         NoFormerData = "no_former_data" => "the former data is not kept; get it from the registrar's own records",
         Refused = "refused" => "the rules refuse it; remove the cause, and start again",

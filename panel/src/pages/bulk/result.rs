@@ -35,8 +35,9 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let number = ctx.path.get("id").parse().map_err(|_| PageError::NotFound)?;
     let request = ShowBulkJob { number, only_left: true, after: None, limit: Some(LISTED_MAX) };
     let BulkJobDetails { job, items, next } = request.run(&ctx.operation_context()?).await?;
+    let order = registry::bulk::by_number(&ctx.view, number)?.ok_or(PageError::NotFound)?.order;
     if ctx.query.get("as") == "csv" {
-        return result_file(ctx, number);
+        return result_file(ctx, number, order.reviewed);
     }
 
     let mut changed = review::count(&ctx, "what-changes", job.changed);
@@ -46,7 +47,6 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         changed = Stat { text: ctx.t_args("bulk-progress", &args), ..changed };
     }
     let stats = Block::Stats(vec![changed, review::count(&ctx, "bulk-left", job.left)]);
-    let order = registry::bulk::by_number(&ctx.view, number)?.ok_or(PageError::NotFound)?.order;
     let started = job.started.0;
     let undone = ctx.blocking(move |ctx| Ok(undone_since(&ctx.view, started)?.remove(&number))).await?;
     let mut blocks = vec![stats, about_card(&ctx, &job, &order, undone).into()];
@@ -115,10 +115,10 @@ fn about_card(
 }
 
 /// The caller has checked that the user may see the job.
-fn result_file(ctx: RequestContext, number: u64) -> PageResult {
+fn result_file(ctx: RequestContext, number: u64, reviewed: u64) -> PageResult {
     let head = &["name", "kind", "field", "outcome", "reason"];
     csv_export::stream_unaudited(ctx, &format!("bulk-action-{number}"), head, move |ctx, rows| {
-        for item in bulk_job_items(&ctx.view, number) {
+        for item in bulk_job_items(&ctx.view, number, reviewed) {
             let item = item?;
             let outcome = item.left.as_ref().map_or("changed", |reason| reason.as_str()).to_owned();
             let reason = review::left_reason(ctx, &item).unwrap_or_default();

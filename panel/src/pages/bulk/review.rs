@@ -165,6 +165,9 @@ pub(super) fn items_table(
 /// `None`: the item is changed.
 pub(super) fn left_reason(ctx: &RequestContext, item: &BulkItemView) -> Option<String> {
     let reason = item.left.as_ref()?;
+    if let Some(advice) = item.transfer_advice {
+        return Some(label(ctx, "bulk-transferred-{}", advice.as_str()));
+    }
     Some(match &item.refusal {
         Some(refusal) => refusal_message(ctx.texts, refusal),
         None => label(ctx, "bulk-left-{}", reason.as_str()),

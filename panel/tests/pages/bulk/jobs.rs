@@ -5,7 +5,7 @@ use registry::{
     Actor, Command, ObjectKind,
     auth::{Role, STEP_UP_MS},
     bulk::{BulkAction, BulkField, BulkItem, BulkPosition, BulkRunner, BulkStep, LeftReason},
-    domain::{DomainUpdate, NameServers},
+    domain::{DomainMove, DomainUpdate, NameServers},
     host::{self, HostCreate},
 };
 
@@ -99,9 +99,35 @@ async fn staff_undo_a_selection_but_for_honest_and_unseen_changes() {
     assert_eq!(servers(&harness, "three.example")[0], "a.honest.example.net");
     assert_eq!(servers(&harness, "alpha-dns.example")[0], "a.thief.example.net");
 
-    assert_has(&harness.get(STAFF, "/bulk-actions/1").await, &["Completed", "stolen password"]);
+    let result = harness.get(STAFF, "/bulk-actions/1").await;
+    assert_has(&result, &["Completed", "stolen password", "Refunds for the deletions are charged again"]);
     let file = harness.get(STAFF, "/bulk-actions/1?as=csv").await;
     assert_has(&file, &["\none.example,domain,delegation,changed,"]);
+}
+
+#[tokio::test]
+async fn a_result_advises_to_move_a_domain_back_only_while_it_is_away() {
+    let harness = harness().await;
+    let move_to = |to: &str| {
+        let command = Command::DomainMove(DomainMove { name: "one.example".into(), to: to.into() });
+        harness.run_ok(&Actor::operator("test").with_reason("agreed"), command);
+    };
+    let url = format!("/undo?registrar=alpha&since={}&change=name_servers", harness.now());
+    set_servers(&harness, "one.example two.example", "a.thief.example.net b.thief.example.net").await;
+    move_to("beta");
+    undo(&harness, STAFF, &url, &harness.get(STAFF, &url).await, "honest").await;
+    approve(&harness).await;
+    run_job(&harness, 1);
+
+    let paths = ["/bulk-actions/1", "/bulk-actions/1?as=csv"];
+    for path in paths {
+        assert_has(&harness.get(STAFF, path).await, &["The registry can move it back"]);
+    }
+    move_to("alpha");
+    for path in paths {
+        let page = harness.get(STAFF, path).await.text;
+        assert!(page.contains("It has come back") && !page.contains("move it back"), "{page}");
+    }
 }
 
 #[tokio::test]

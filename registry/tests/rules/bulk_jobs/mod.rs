@@ -4,6 +4,7 @@ mod default_settings;
 mod random_undo;
 mod recreated_objects;
 mod second_undo;
+mod transfer_advice;
 mod undo;
 
 use crate::{
