@@ -30,6 +30,17 @@ async fn drill_needs_preview_and_step_up() {
 }
 
 #[tokio::test]
+async fn a_leader_transfer_leads_to_a_page_that_can_be_reloaded() {
+    let voters = vec![fake_node::voter(1), fake_node::voter(2)];
+    let harness = Harness::with_cluster(&fake_node::cluster_status("test", 2, voters));
+    assert_eq!(harness.post("operator", "/cluster/leader", &[]).await.location, "/cluster?moved=2");
+
+    // The fake cluster keeps its leader, and the page names no other.
+    assert_lacks(&harness.get("operator", "/cluster?moved=2").await, &["is now the leader"]);
+    assert_has(&harness.get("operator", "/cluster?moved=1").await, &["is now the leader"]);
+}
+
+#[tokio::test]
 async fn a_drill_is_current_until_it_ends_and_one_that_was_not_run_has_not_failed() {
     let harness = Harness::new();
     let store = |drill| {

@@ -9,7 +9,7 @@ use crate::{
     },
     i18n::format_count,
     page_error::PageError,
-    page_response::PageResult,
+    page_response::{PageResponse, PageResult},
     pages::{self, billing::account_statement},
     request_context::RequestContext,
     server,
@@ -261,6 +261,11 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         return Ok(page.into());
     }
 
+    if let Some(leader) = health.leader.filter(|leader| ctx.query.get("moved").parse::<u64>() == Ok(*leader))
+    {
+        page = page.alert(Alert::new(Severity::Ok, ctx.t_args("leader-moved", &[("node", leader.into())])));
+    }
+
     let voters = health.voters().count() as u64;
     let drill_cards = [
         drills::start_form(&ctx, voters),
@@ -297,7 +302,8 @@ pub async fn transfer_leadership(ctx: RequestContext) -> PageResult {
     let alert = match moved {
         Ok(to) => {
             tracing::info!(to, by = %ctx.current_user()?.user.name, "leadership was handed over from the panel");
-            Alert::new(Severity::Ok, ctx.t_args("leader-moved", &[("node", to.into())]))
+            // The journal has no row of this, so only a redirect keeps a reload from repeating it at another node.
+            return Ok(PageResponse::Redirect(format!("/cluster?moved={to}")));
         }
         Err(error) => {
             Alert::new(Severity::Error, ctx.t_args("leader-not-moved", &[("why", error.to_string().into())]))
