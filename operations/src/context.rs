@@ -9,6 +9,7 @@ use crate::{
     operation::with_valid_reason,
     unique_approval_request,
 };
+use parking_lot::Mutex;
 use registry::{
     Actor, Command, Freshness, Outcome, RecordVersion, Refusal, Reply, Request, SvTrid, Timestamp,
     Unavailable,
@@ -43,6 +44,8 @@ pub struct Context {
     dry_run: Option<Arc<DryRunLog>>,
     /// `None`: no client has sent the request.
     log: Option<Arc<RequestLog>>,
+    /// The first command takes it, instead of a new one.
+    first_svtrid: Arc<Mutex<Option<SvTrid>>>,
 }
 
 #[derive(Clone)]
@@ -79,7 +82,15 @@ impl Context {
             None => Actor::operator(&format!("owner of node {}", services.svtrids.node())),
         };
         let source = ViewSource::Caller { caller, permissions: &[] };
-        Ok(Context { services, actor, user: user.map(Arc::new), source, dry_run: None, log: None })
+        Ok(Context {
+            services,
+            actor,
+            user: user.map(Arc::new),
+            source,
+            dry_run: None,
+            log: None,
+            first_svtrid: Arc::default(),
+        })
     }
 
     /// The context of a user who is logged in to the panel: staff, or a registrar's user. Operations read `view`, so they
@@ -94,6 +105,7 @@ impl Context {
             source: ViewSource::Session { view, begun },
             dry_run: None,
             log: None,
+            first_svtrid: Arc::default(),
         }
     }
 
@@ -106,6 +118,12 @@ impl Context {
     #[must_use]
     pub fn with_log(self, log: Arc<RequestLog>) -> Context {
         Context { log: Some(log), ..self }
+    }
+
+    /// The same context, whose first command has this svTRID. By it, the caller can recognize a repeat.
+    #[must_use]
+    pub fn with_first_svtrid(self, svtrid: SvTrid) -> Context {
+        Context { first_svtrid: Arc::new(Mutex::new(Some(svtrid))), ..self }
     }
 
     /// See [`RequestLog::note_view`].
@@ -318,7 +336,7 @@ impl Context {
 
     /// Executes a command, or refuses it if it needs approval.
     pub(crate) async fn execute(&self, actor: &Actor, command: Command) -> Result<(SvTrid, Reply), ApiError> {
-        let svtrid = self.services.svtrids.next();
+        let svtrid = self.first_svtrid.lock().take().unwrap_or_else(|| self.services.svtrids.next());
         let outcome = match self.dry_run.clone() {
             None => {
                 let credential = self.credential(actor);

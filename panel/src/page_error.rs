@@ -27,6 +27,8 @@ pub enum PageError {
     MalformedForm,
     /// The form has more than so many bytes.
     FormTooLarge(usize),
+    /// The same form has changed something before.
+    AlreadySent,
     /// Too many requests at a time.
     Busy,
     /// The source has reached a rate limit, which ends in so many seconds.
@@ -121,6 +123,7 @@ impl PageError {
             PageError::Unauthenticated => 401,
             PageError::Forbidden | PageError::CrossSite => 403,
             PageError::NotFound | PageError::InvalidLink | PageError::InvalidUserLink => 404,
+            PageError::AlreadySent => 409,
             PageError::FormTooLarge(_) => 413,
             PageError::Invalid(_) | PageError::InvalidForm(_) | PageError::Refused(_) => 422,
             PageError::Busy | PageError::RateLimited(_) => 429,
@@ -132,6 +135,7 @@ impl PageError {
     pub fn page(&self, ctx: &RequestContext) -> Page {
         let id = match self {
             PageError::InvalidForm(page) | PageError::StepUpRequired(page) => return Page::clone(page),
+            PageError::AlreadySent => return Page::new("", ctx.t("form-already-sent")),
             PageError::Unauthenticated => "problem-log-in",
             PageError::NotFound => "problem-missing",
             PageError::InvalidLink => "problem-dead",

@@ -1,7 +1,10 @@
 //! The context of one request: its user, its parameters, and this node's state.
 
 use crate::{
-    i18n::Texts, page_error::PageError, review::original_request::OriginalRequest,
+    forms::form_key::{self, FormKey},
+    i18n::Texts,
+    page_error::PageError,
+    review::original_request::OriginalRequest,
     shared_context::PanelContext,
 };
 use operations::{Mutation, RequestLog};
@@ -113,6 +116,8 @@ pub struct RequestContext {
     pub path: Params,
     pub query: Params,
     pub form: Params,
+    /// `None`: the request has no form with an id.
+    pub form_key: Option<Arc<FormKey>>,
     /// What a review keeps in order to be rebuilt.
     pub original_request: Option<Box<OriginalRequest>>,
     pub peer: IpAddr,
@@ -221,7 +226,19 @@ impl RequestContext {
 
     /// Executes a command without a preview.
     pub async fn submit(&self, command: Command, by: Actor) -> Result<Result<Reply, Refusal>, PageError> {
-        match self.send(command, by, self.panel.services.svtrids.next()).await? {
+        let services = &self.panel.services;
+        let svtrid = if form_key::is_repeatable(&command) {
+            services.svtrids.next()
+        } else {
+            Box::pin(form_key::next_svtrid(self)).await?
+        };
+
+        let issued = services.backend.now();
+        let outcome = self.send(command, by, svtrid).await?;
+        if matches!(outcome, Outcome::Done(_)) && form_key::is_overtaken(self, svtrid, issued).await {
+            return Err(PageError::AlreadySent);
+        }
+        match outcome {
             Outcome::Done(reply) => Ok(Ok(reply)),
             Outcome::Refused(refusal) => Ok(Err(refusal)),
             Outcome::Internal | Outcome::Expired | Outcome::Superseded => Err(PageError::Busy),

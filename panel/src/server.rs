@@ -378,6 +378,7 @@ async fn build_context(
         path,
         query,
         form,
+        form_key: None,
         original_request: None,
         bearer: net::bearer_token(&parts.headers).map(str::to_owned),
         authenticator_cookie: find_cookie(&parts.headers, AUTHENTICATOR_COOKIE).unwrap_or_default().into(),
@@ -435,7 +436,8 @@ fn respond(ctx: &RequestContext, answer: PageResult, kind: RequestKind) -> Respo
         for form in page.forms_mut() {
             form.action = public_frame::keep_language(ctx, &form.action);
         }
-        let mut response = Response::new(Body::from(layout::render(ctx, &page, kind)));
+        let document = repeats::with_log_index(ctx, || layout::render(ctx, &page, kind));
+        let mut response = Response::new(Body::from(document));
         *response.status_mut() = StatusCode::from_u16(status).unwrap_or(StatusCode::OK);
         response
             .headers_mut()

@@ -31,6 +31,7 @@ pub(crate) mod edit;
 mod error;
 pub(crate) mod field_errors;
 pub(crate) mod file_upload;
+pub(crate) mod form_key;
 pub(crate) mod pasted_names;
 pub(crate) mod repeats;
 pub(crate) mod sealed_field;

@@ -1,10 +1,10 @@
 //! A form that has changed something does nothing when it is sent again.
 //!
-//! Each form that is shown has a random id. The node remembers the forms that have begun a command, and leads a repeat to
-//! where the first one led. No other node knows of them, so the script also takes such a request out of the browser's
-//! history. A review needs neither: each node finds its command in the journal.
+//! Each form that is shown has a random id. The node remembers the forms that have begun a command or an action, and leads
+//! a repeat to where the first one led. A node that doesn't know the form finds its command in the journal, by its
+//! [`FormKey`]. A review needs neither, because its ticket has an svTRID.
 
-use super::typed_input;
+use super::{form_key::FormKey, typed_input};
 use crate::{
     components::{Alert, Field, Severity},
     page_error::PageError,
@@ -15,7 +15,7 @@ use crate::{
 use axum::http::Uri;
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
 use net::ThrottleTable;
-use registry::Unavailable;
+use registry::{Unavailable, view};
 use ring::digest;
 use std::sync::Arc;
 use tokio::sync::{Mutex, OwnedMutexGuard};
@@ -27,6 +27,11 @@ const ALREADY_SENT: &str = "already-sent";
 const REMEMBERED_MAX: usize = 10_000;
 /// Anybody can send a form with a long URL, so a repeat leads to the first page instead of a longer destination.
 const DESTINATION_BYTES_MAX: usize = 1024;
+
+tokio::task_local! {
+    /// The log index of the state that the page shows.
+    static SHOWN_INDEX: u64;
+}
 
 /// Where the repeat of a form leads. `None`: the form has done nothing. It is locked while the form is handled.
 type Destination = Mutex<Option<String>>;
@@ -45,9 +50,15 @@ pub enum RequestKind {
     Change,
 }
 
-/// The hidden field that the templates give each form with the method POST.
+/// Renders a page, and gives [`id_field`] the log index.
+pub fn with_log_index(ctx: &RequestContext, render: impl FnOnce() -> String) -> String {
+    SHOWN_INDEX.sync_scope(view::log_index(&ctx.view), render)
+}
+
+/// The hidden field that the templates give each form with the method POST: `RANDOM.INDEX`.
 pub fn id_field() -> Field {
-    Field::hidden(ID_FIELD, URL_SAFE_NO_PAD.encode(random::bytes::<16>()))
+    let index = SHOWN_INDEX.try_with(u64::to_string).unwrap_or_default();
+    Field::hidden(ID_FIELD, format!("{}.{index}", URL_SAFE_NO_PAD.encode(random::bytes::<16>())))
 }
 
 /// Tells the user why they see this page instead of a form's result.
@@ -59,6 +70,7 @@ pub fn notice(ctx: &RequestContext, kind: RequestKind) -> Option<Alert> {
 /// A form with an id, as it was sent.
 pub struct SentForm {
     fingerprint: Vec<u8>,
+    shown_index: u64,
     url: String,
 }
 
@@ -70,6 +82,8 @@ impl SentForm {
             return None;
         }
         let url = uri.path_and_query()?.to_string();
+        let index = form.get(ID_FIELD).split_once('.').and_then(|(_, index)| index.parse().ok());
+        let shown_index = index.unwrap_or(u64::MAX);
 
         // After Back, a form can have the same id and other input. That is no repeat.
         let mut hash = digest::Context::new(&digest::SHA256);
@@ -82,7 +96,7 @@ impl SentForm {
         if typed_input::TICKET_ROUTES.contains(&uri.path()) {
             return None;
         }
-        Some(SentForm { fingerprint: hash.finish().as_ref().to_vec(), url })
+        Some(SentForm { fingerprint: hash.finish().as_ref().to_vec(), shown_index, url })
     }
 
     /// Runs the route's handler, unless this form has changed something before. A second click waits for the first.
@@ -96,10 +110,14 @@ impl SentForm {
 
         let page = if ctx.is_public { self.url.as_str() } else { typed_input::nearest_page(&self.url) };
         let separator = if page.contains('?') { '&' } else { '?' };
-        let to = Some(format!("{page}{separator}{ALREADY_SENT}=yes"));
-        let mut attempt = Attempt { ctx, fingerprint: self.fingerprint, destination, to };
+        let to = format!("{page}{separator}{ALREADY_SENT}=yes");
+        let form_key = Some(Arc::new(FormKey::new(&self.fingerprint, self.shown_index)));
+        let mut attempt = Attempt { ctx, fingerprint: self.fingerprint, destination, to: Some(to.clone()) };
 
-        let answer = (route.handler)(ctx.clone()).await;
+        let answer = match (route.handler)(RequestContext { form_key, ..ctx.clone() }).await {
+            Err(PageError::AlreadySent) => Ok(PageResponse::Redirect(to)),
+            answer => answer,
+        };
         attempt.finish(&answer);
         answer
     }

@@ -82,6 +82,7 @@ async fn send(panel: &Arc<PanelContext>, user: User) -> Result<(), PageError> {
         path: Params::default(),
         query: Params::default(),
         form: Params::default(),
+        form_key: None,
         original_request: None,
         peer: [127, 0, 0, 1].into(),
         host: String::new(),

@@ -277,8 +277,7 @@ pub async fn execute(ctx: &RequestContext, request: impl Mutation, to: &str, for
         return refused(forms::edit::unchanged_alert(ctx));
     }
 
-    let services = &ctx.panel.services;
-    let svtrid = services.svtrids.next();
+    let svtrid = forms::form_key::next_svtrid(ctx).await?;
     match ctx.send(prepared.command, by, svtrid).await? {
         Outcome::Done(_) => Ok(redirect_when_visible(ctx, to, svtrid).await),
         Outcome::Refused(refusal) => refused(refusal_alert(ctx, &refusal)),

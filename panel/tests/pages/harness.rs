@@ -222,17 +222,8 @@ impl Harness {
         services.scheduler = net::FairScheduler::new(2);
         services.expected_findings = options.expected_findings.to_vec();
         let services = Arc::new(services);
-        let context = PanelContext {
-            lookup_url: Some("https://lookup.test/".into()),
-            node: 1,
-            services: services.clone(),
-            cache: ViewCache::default(),
-            memory,
-            provider: Some(provider()),
-            stripe: None,
-        };
         panel::install_manual(crate::help::MANUAL);
-        let app = TowerToHyperService::new(panel::app(Arc::new(context)));
+        let app = app(services.clone(), memory);
         let harness = Harness {
             backend,
             services,
@@ -257,6 +248,11 @@ impl Harness {
             harness.bootstrap(options);
         }
         harness
+    }
+
+    /// The panel forgets all that it has in memory, so it is like that of another node.
+    pub fn restart_panel(&mut self) {
+        self.app = app(self.services.clone(), PanelMemory::default());
     }
 
     /// From now on the node's own view stays as it is.
@@ -548,6 +544,19 @@ impl Harness {
     pub fn now(&self) -> Timestamp {
         Backend::now(&self.backend)
     }
+}
+
+fn app(services: Arc<Services>, memory: PanelMemory) -> TowerToHyperService<Router> {
+    let context = PanelContext {
+        lookup_url: Some("https://lookup.test/".into()),
+        node: 1,
+        services,
+        cache: ViewCache::default(),
+        memory,
+        provider: Some(provider()),
+        stripe: None,
+    };
+    TowerToHyperService::new(panel::app(Arc::new(context)))
 }
 
 pub fn provider() -> mail::VerificationProvider {

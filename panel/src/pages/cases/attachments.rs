@@ -3,7 +3,7 @@
 use super::{number, path, subpage, title};
 use crate::{
     components::{Card, Cell, Column, Field, Form, Inline, Line, Page, Table},
-    forms::{Reason, Text, file_upload, form},
+    forms::{Reason, Text, file_upload, form, form_key},
     i18n::format_count,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
@@ -83,7 +83,8 @@ pub async fn upload(ctx: RequestContext) -> PageResult {
 
     let content = UploadForm::parse(&ctx)?.file;
     let request = AttachCaseFile { number, file: CaseFile { name: name.into(), content } };
-    let context = ctx.operation_context()?;
+    let svtrid = form_key::next_svtrid(&ctx).await?;
+    let context = ctx.operation_context()?.with_first_svtrid(svtrid);
     // A task of its own finishes the upload even if the browser goes away.
     let task = tokio::spawn(async move { request.execute(&context).await });
     match task.await.map_err(PageError::internal)? {

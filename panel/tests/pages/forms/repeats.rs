@@ -1,7 +1,7 @@
 //! A form without a review does its work once. The crawler of the demonstration sends all the others twice.
 
 use crate::harness::{Harness, TestResponse, assert_has, hidden_field};
-use registry::cases;
+use registry::{DAY_MS, cases, view};
 
 async fn new_id(harness: &Harness) -> String {
     hidden_field(&harness.get("", "/abuse").await, "once")
@@ -31,6 +31,54 @@ async fn a_second_click_or_a_reload_opens_no_second_case() {
     // Other input is no repeat, and neither is the same input in a new form.
     assert_eq!(report(&harness, &id, "More spam").await.status, 200);
     assert_eq!(report(&harness, &new_id(&harness).await, "Spam").await.status, 200);
+}
+
+fn journal_length(harness: &Harness) -> usize {
+    view::journal_after(&harness.view(), 0).count()
+}
+
+#[tokio::test]
+async fn another_node_recognizes_a_repeat_at_once_and_a_day_later() {
+    for mut harness in [Harness::new(), Harness::upgrading()] {
+        let id = new_id(&harness).await;
+        assert_eq!(report(&harness, &id, "Spam").await.status, 200);
+
+        for pause_ms in [0, DAY_MS] {
+            harness.advance(pause_ms);
+            harness.restart_panel();
+            let rows = journal_length(&harness);
+            assert_eq!(report(&harness, &id, "Spam").await.location, "/abuse?already-sent=yes");
+            assert_eq!(journal_length(&harness), rows);
+        }
+        assert_eq!(case_count(&harness), 1);
+    }
+}
+
+#[tokio::test]
+async fn another_node_adds_no_second_note_or_file_after_a_lost_response() {
+    let mut harness = Harness::new();
+    let id = new_id(&harness).await;
+    assert_eq!(report(&harness, &id, "Spam").await.status, 200);
+
+    let upload = format!(
+        "--b\r\nContent-Disposition: form-data; name=\"once\"\r\n\r\n{id}\r\n\
+         --b\r\nContent-Disposition: form-data; name=\"file\"; filename=\"a.txt\"\r\n\r\nEvidence\r\n--b--"
+    );
+    let forms = [
+        ("/cases/1/files", "multipart/form-data; boundary=b", upload),
+        ("/cases/1/comment", "application/x-www-form-urlencoded", format!("text=Called&once={id}")),
+    ];
+    for (path, media_type, body) in forms {
+        let headers = [("sec-fetch-site", "same-origin"), ("content-type", media_type)];
+        let first = harness.request("abuse", "POST", path, body.clone(), &headers).await;
+        assert!(first.location.contains("done="), "{path}: {}", first.text);
+
+        harness.restart_panel();
+        let rows = journal_length(&harness);
+        let second = harness.request("abuse", "POST", path, body, &headers).await;
+        assert!(second.location.ends_with("already-sent=yes"), "{path}: {}", second.location);
+        assert_eq!(journal_length(&harness), rows, "{path}");
+    }
 }
 
 #[tokio::test]

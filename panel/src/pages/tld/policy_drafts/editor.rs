@@ -4,7 +4,7 @@ use super::{merge, path};
 use crate::{
     components::{Alert, Field, FieldKind, Form, Page, Severity},
     field_changes::field_label,
-    forms::{Optional, Text, form},
+    forms::{Optional, Text, form, form_key},
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     pages::domain::unicode,
@@ -234,9 +234,9 @@ impl DraftEditor {
         let save = SaveDraft { based_on, tld: self.tld.name.to_string(), title: self.sent.title, keys };
 
         let by = ctx.current_user()?.user.actor("");
-        let services = &ctx.panel.services;
         let command = save.prepare(&ctx.operation_context()?).await?.command;
-        match ctx.send(command, by, services.svtrids.next()).await? {
+        let svtrid = form_key::next_svtrid(ctx).await?;
+        match ctx.send(command, by, svtrid).await? {
             Outcome::Done(RegistryReply::DraftSaved { number }) => {
                 // This node must catch up before the redirect, or the next page might not find the draft.
                 ctx.latest_view().await;

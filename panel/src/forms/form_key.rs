@@ -1,0 +1,106 @@
+//! Lets every node recognize a form that has changed something, also after a restart.
+//!
+//! The form's first command gets an svTRID that follows from the form's fingerprint. The registry executes an svTRID once,
+//! and the journal keeps it. The API's idempotency keys can't do this, because only registrars have them.
+
+use crate::{page_error::PageError, request_context::RequestContext};
+use registry::{Command, Freshness, Outcome, SvTrid, Timestamp, engine::journal, view};
+use storage::{StorageError, View};
+use tokio::sync::Mutex;
+
+/// The node in a form's svTRID, which must be the same on all nodes. No node has this id.
+const NO_NODE: u64 = 0;
+/// How many journal rows and events are searched, from the moment at which the form was shown.
+const SEARCHED_MAX: usize = 100_000;
+
+/// The source of the svTRID of a form's first command.
+pub struct FormKey {
+    /// The svTRID of the first attempt. A refusal uses one up, so further attempts count on from it.
+    first: SvTrid,
+    /// The log index of the state in which the form was shown.
+    shown_index: u64,
+    /// It is locked during the search, so that the other commands of a repeat wait for the result.
+    is_taken: Mutex<bool>,
+}
+
+impl FormKey {
+    pub fn new(fingerprint: &[u8], shown_index: u64) -> FormKey {
+        let boot = u64::from_be_bytes(fingerprint.first_chunk().copied().unwrap_or_default());
+        FormKey { first: SvTrid { node: NO_NODE, boot, seq: 0 }, shown_index, is_taken: Mutex::new(false) }
+    }
+}
+
+/// Whether a command may run again for the same form. A sign-in uses up its second factor, and each view of personal data
+/// needs its own record.
+pub fn is_repeatable(command: &Command) -> bool {
+    matches!(
+        command,
+        Command::SessionBegin(_)
+            | Command::SessionStepUp(_)
+            | Command::SessionAuthenticate(_)
+            | Command::WrongCodeRecord(_)
+            | Command::ContactReveal(_)
+            | Command::DisclosureReveal(_)
+            | Command::DisclosureCollect(_)
+            | Command::ListExport(_)
+    )
+}
+
+/// The svTRID for the next command of a request that has no review.
+///
+/// # Errors
+/// [`PageError::AlreadySent`] if the request's form has changed something before.
+pub async fn next_svtrid(ctx: &RequestContext) -> Result<SvTrid, PageError> {
+    let services = &ctx.panel.services;
+    let Some(key) = &ctx.form_key else { return Ok(services.svtrids.next()) };
+    let mut is_taken = key.is_taken.lock().await;
+    if *is_taken {
+        return Ok(services.svtrids.next());
+    }
+
+    let view = services.backend.view(Freshness::Linearizable).await?;
+    let FormKey { first, shown_index, .. } = **key;
+    let search = net::blocking(move || next_attempt(&view, first, shown_index));
+    let svtrid = search.await.map_err(PageError::internal)??.ok_or(PageError::AlreadySent)?;
+    *is_taken = true;
+    Ok(svtrid)
+}
+
+/// `None`: an earlier attempt has succeeded.
+fn next_attempt(view: &View, first: SvTrid, shown_index: u64) -> Result<Option<SvTrid>, StorageError> {
+    let mut next = first;
+    let mut searched = 0;
+    for row in view::journal_after(view, shown_index) {
+        let row = row?;
+        // The overdue tasks that a command has run have its svTRID too.
+        if row.svtrid == next && row.due.is_none() {
+            if matches!(row.outcome, Outcome::Done(_)) {
+                return Ok(None);
+            }
+            next.seq += 1;
+        }
+        searched += 1 + row.events.len();
+        if searched >= SEARCHED_MAX {
+            break;
+        }
+    }
+
+    // Recent attempts are found even if the search has ended before them.
+    while let Some(outcome) = journal::remembered(view, &next)? {
+        if matches!(outcome, Outcome::Done(_)) {
+            return Ok(None);
+        }
+        next.seq += 1;
+    }
+    Ok(Some(next))
+}
+
+/// Whether another node was faster with the same form, so that a command from `issued` only got that one's outcome. A
+/// secret in the command was then not stored.
+pub async fn is_overtaken(ctx: &RequestContext, svtrid: SvTrid, issued: Timestamp) -> bool {
+    if svtrid.node != NO_NODE {
+        return false;
+    }
+    let Ok(view) = ctx.panel.services.backend.view(Freshness::After(svtrid)).await else { return false };
+    matches!(journal::remembered_row(&view, &svtrid), Ok(Some(row)) if row.issued < issued)
+}
