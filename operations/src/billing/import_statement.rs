@@ -111,8 +111,17 @@ pub struct StatementImported {
     pub notices: Vec<String>,
 }
 
-fn invalid(error: &StatementError) -> ApiError {
-    ApiError::bad_request("statement", error.to_string())
+/// What an import would do.
+pub struct PlannedImport {
+    pub result: StatementImported,
+    /// `None`: nothing is new.
+    pub prepared: Option<Prepared>,
+}
+
+impl From<StatementError> for ApiError {
+    fn from(error: StatementError) -> ApiError {
+        ApiError::bad_request("statement", error.to_string())
+    }
 }
 
 impl ImportStatement {
@@ -126,8 +135,7 @@ impl ImportStatement {
             .map_err(|_| ApiError::bad_request("file", "the content of a file must be base64"))?;
         let encoding = self.encoding.as_deref().map(str::parse::<Encoding>).transpose();
         let encoding = encoding.map_err(|error| ApiError::bad_request("encoding", error.to_string()))?;
-        StatementFiles::read(&bytes, encoding, &billing::bank_csv_formats(view)?)
-            .map_err(|error| invalid(&error))
+        StatementFiles::read(&bytes, encoding, &billing::bank_csv_formats(view)?).map_err(ApiError::from)
     }
 
     /// The files that the client has decoded.
@@ -139,7 +147,7 @@ impl ImportStatement {
             ));
         }
         if self.files.len() > finance::STATEMENT_FILES_MAX {
-            return Err(invalid(&StatementError::TooManyFiles));
+            return Err(StatementError::TooManyFiles.into());
         }
         let mut files =
             Vec::from_iter(self.files.iter().map(|file| (file.name.clone(), file.statement.clone())));
@@ -164,12 +172,12 @@ impl ImportStatement {
         })
     }
 
-    /// What the import of these files would do, and its command. There is none if nothing is new.
+    /// What the import of these files would do, or why one of them can't be read.
     pub async fn plan(
         self,
         read: StatementFiles,
         context: &Context,
-    ) -> Result<(StatementImported, Option<Prepared>), ApiError> {
+    ) -> Result<Result<PlannedImport, StatementError>, ApiError> {
         let view = context.view().await?;
         let context = context.clone();
         scan(view, move |view| {
@@ -179,16 +187,13 @@ impl ImportStatement {
                 plan.import.formats = read.formats;
             }
             for (name, text) in &read.files {
-                let statement = finance::parse_statement(text, &options);
-                plan.add_file(
-                    &context,
-                    view,
-                    name,
-                    statement.map_err(|error| invalid(&error.in_file(name)))?,
-                )?;
+                match finance::parse_statement(text, &options) {
+                    Ok(statement) => plan.add_file(&context, view, name, statement)?,
+                    Err(error) => return Ok(Err(error.in_file(name))),
+                }
             }
             plan.result.notices.extend(read.notices);
-            plan.finish(&context, view)
+            plan.finish(&context, view).map(Ok)
         })
         .await
     }
@@ -199,7 +204,7 @@ impl Workflow for ImportStatement {
         let is_dry_run = self.dry_run;
         let request = self.clone();
         let read = scan(context.view().await?, move |view| request.read_files(view)).await?;
-        let (result, prepared) = self.plan(read, context).await?;
+        let PlannedImport { result, prepared } = self.plan(read, context).await??;
         match prepared {
             Some(prepared) if is_dry_run => {
                 let by = context.actor().clone();
@@ -370,11 +375,7 @@ impl ImportPlan {
         (!self.new.remove(&pending.key())).then_some(pending)
     }
 
-    fn finish(
-        self,
-        context: &Context,
-        view: &View,
-    ) -> Result<(StatementImported, Option<Prepared>), ApiError> {
+    fn finish(self, context: &Context, view: &View) -> Result<PlannedImport, ApiError> {
         let ImportPlan { mut result, mut import, mut candidates, days, .. } = self;
 
         // The rule needs all transactions of a day to tell a second payment from a duplicate.
@@ -410,7 +411,8 @@ impl ImportPlan {
 
         result.known += total - result.transactions.len();
         let has_changes = import != BankImport::default();
-        Ok((result, has_changes.then(|| Prepared::new(Command::BankImport(Box::new(import))))))
+        let prepared = has_changes.then(|| Prepared::new(Command::BankImport(Box::new(import))));
+        Ok(PlannedImport { result, prepared })
     }
 }
 

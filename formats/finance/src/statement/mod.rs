@@ -55,6 +55,10 @@ pub enum StatementError {
         "line {line}: no single column is recognized for: {missing}. Choose with `--column ROLE=COLUMN` from {columns}"
     )]
     Columns { line: u64, missing: String, columns: String },
+    #[error(
+        "line {line}: {date:?} is ambiguous: choose the order of day, month and year, as in `--date-order dmy`"
+    )]
+    DateOrder { line: u64, date: String },
     #[error("{choice:?} can't be used: {remedy}")]
     Choice { choice: String, remedy: String },
     #[error("the ZIP archive can't be read ({0}); unpack it, or download it again")]
@@ -70,6 +74,15 @@ impl StatementError {
         match self {
             StatementError::Table(error) => error.is_wrong_encoding,
             StatementError::InFile { error, .. } => error.is_wrong_encoding(),
+            _ => false,
+        }
+    }
+
+    /// Whether the user must choose a table's columns, or the order in its dates.
+    pub fn needs_choices(&self) -> bool {
+        match self {
+            StatementError::Columns { .. } | StatementError::DateOrder { .. } => true,
+            StatementError::InFile { error, .. } => error.needs_choices(),
             _ => false,
         }
     }

@@ -19,8 +19,8 @@ use crate::{
 };
 use finance::StatementError;
 use operations::{
-    AcceptStatement, AssignTransaction, BankTransactionStatus, BankTransactionView, IgnoreTransaction,
-    ImportStatement, ListBankTransactions, Query, StatementImported,
+    AcceptStatement, ApiError, AssignTransaction, BankTransactionStatus, BankTransactionView,
+    IgnoreTransaction, ImportStatement, ListBankTransactions, PlannedImport, Query, StatementImported,
 };
 use registry::{
     Timestamp,
@@ -206,14 +206,19 @@ pub async fn import(ctx: RequestContext) -> PageResult {
         return Ok(columns.map_or(form, columns_page).into());
     }
     let dialog = Dialog::new(ctx.t("billing-import"), ctx.t("billing-import-button"), "/payments");
-    let (result, prepared) = match request.plan(read, &ctx.operation_context()?).await {
+    let planned = match request.plan(read, &ctx.operation_context()?).await {
+        // The remedy in these messages is an option of the command line.
+        Ok(Err(error)) if error.needs_choices() => {
+            let page = columns.map_or(form, columns_page);
+            return Ok(PageResponse::form_error(page, ctx.t("billing-csv-needed")));
+        }
+        Ok(planned) => planned.map_err(ApiError::from),
+        Err(error) => Err(error),
+    };
+    let PlannedImport { result, prepared } = match planned {
         Ok(planned) => planned,
         Err(error) => {
             let page = columns.map_or(form, columns_page);
-            // The remedy in these messages is an option of the command line.
-            if ["`--column", "`--date-order"].iter().any(|option| error.message.contains(option)) {
-                return Ok(PageResponse::form_error(page, ctx.t("billing-csv-needed")));
-            }
             return preview::show(&ctx, Err(error), dialog, Some(page)).await;
         }
     };

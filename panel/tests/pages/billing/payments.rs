@@ -228,6 +228,19 @@ async fn the_columns_of_a_bank_are_chosen_once() {
 }
 
 #[tokio::test]
+async fn choices_are_requested_only_if_they_would_help() {
+    let harness = Harness::new();
+    let request = "the payer’s text, and the date format";
+    let ambiguous = upload(&harness, "finance", "date,amount,text\n02/01/2026,1.00,x").await;
+    assert_has(&ambiguous, &[request]);
+    assert!(!ambiguous.text.contains("--date-order"), "{}", ambiguous.text);
+
+    // The error quotes this cell.
+    let damaged = upload(&harness, "finance", "date,amount,text\n2026-01-01,1 `--column,x").await;
+    assert!(damaged.status == 422 && !damaged.text.contains(request), "{}", damaged.text);
+}
+
+#[tokio::test]
 async fn a_bad_statement_changes_nothing() {
     let harness = Harness::new();
     let before = harness.index();

@@ -28,7 +28,7 @@ const MONEY: [ColumnRole; 3] = [ColumnRole::Amount, ColumnRole::Credit, ColumnRo
 enum RowError {
     #[error(transparent)]
     Date(#[from] spreadsheet::ParseTimeError),
-    #[error("{0:?} is ambiguous: choose the order of day, month and year, as in `--date-order dmy`")]
+    #[error("{0:?} is ambiguous")]
     DateOrder(String),
     #[error(transparent)]
     Amount(#[from] spreadsheet::ParseAmountError),
@@ -44,6 +44,15 @@ enum RowError {
         "this belongs to another table than the header in line {0}: import each table as a file of its own"
     )]
     OtherTable(u64),
+}
+
+impl RowError {
+    fn at(self, line: u64) -> StatementError {
+        match self {
+            RowError::DateOrder(date) => StatementError::DateOrder { line, date },
+            other => StatementError::Line { line, problem: other.to_string() },
+        }
+    }
 }
 
 struct RowReader<'t> {
@@ -67,7 +76,7 @@ pub fn parse(text: &str, options: &StatementOptions) -> Result<BankStatement, St
     let mut statement = BankStatement::default();
     let mut reader = RowReader::new(&table, options.currency);
     for row in table.rows.iter().filter(|row| row.cells != table.header.cells) {
-        let at_line = |error: RowError| StatementError::Line { line: row.line, problem: error.to_string() };
+        let at_line = |error: RowError| error.at(row.line);
         if table.meaning(table.cell(row, ColumnRole::Status)) == Some("pending") {
             // A pending row can lack its day or its amount, which must not keep the booked ones out.
             match reader.line(row) {
