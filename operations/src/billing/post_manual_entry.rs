@@ -156,7 +156,7 @@ impl MutationReply for EntryPosted {
 }
 
 fn in_entry(number: usize, error: ApiError) -> ApiError {
-    ApiError { message: format!("entry {number}: {}", error.message), entry: Some(number), ..error }
+    ApiError { entry: Some(number), ..error }
 }
 
 /// Names the first entry that would be refused in the same way by itself, if there is one.

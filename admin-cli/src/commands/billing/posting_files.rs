@@ -235,8 +235,7 @@ pub async fn post_manual_entries(
             && let Some(number) = failure.entry
             && let Some(line) = number.checked_sub(1).and_then(|index| lines.get(index))
         {
-            let problem = failure.message.trim_start_matches(&format!("entry {number}: "));
-            failure.message = located(file, Some(*line), &format!("{problem}; nothing was posted"));
+            failure.message = located(file, Some(*line), &format!("{}; nothing was posted", failure.message));
         }
         error.into()
     })

@@ -1,6 +1,7 @@
 //! Tests accounts, payments, entries, monthly invoices and tokens.
 
 use crate::support::Node;
+use admin::CallError;
 use operations::{
     ApplyPolicy, CloseMonth, CreateDomain, CreateToken, ListAccounts, ListInvoices, ListTokens,
     MovePortfolio, PlanPolicy, PolicyApplied, PolicyPlanned, PostEntries, PostEntry, PostPayment,
@@ -93,7 +94,9 @@ async fn posts_a_batch_of_entries_atomically() {
     let entry = |registrar: &str| json!({"registrar": registrar, "amount": "5.00 EUR"});
     let rebates = |last: &str| json!({"entries": [entry("alpha"), entry(last)], "reason": "spring"});
     let wrong = serde_json::from_value::<PostEntries>(rebates("nobody")).unwrap();
-    assert!(node.client.call(&wrong).await.is_err());
+    let Err(CallError::Failed(failure)) = node.client.call(&wrong).await else { panic!("not refused") };
+    assert_eq!(failure.entry, Some(2));
+    assert!(!failure.message.contains("entry 2"), "{}", failure.message);
     assert_eq!(node.request::<ListAccounts>(json!({})).await[0].balance, "0.00 EUR");
     assert_eq!(node.request::<PostEntries>(rebates("alpha")).await.waits, None);
     assert_eq!(node.request::<ListAccounts>(json!({})).await[0].balance, "10.00 EUR");
