@@ -141,6 +141,11 @@ impl PolicyFile {
         real.map(|error| self.locate_one(error)).collect()
     }
 
+    /// The error behind a diagnostic. `None`: it is about the file, or a value that can't be read.
+    pub fn cause(&self, diagnostic: &FileDiagnostic) -> Option<PolicyError> {
+        self.policy.errors().into_iter().find(|error| self.locate_one(error) == *diagnostic)
+    }
+
     /// The line of a list's row.
     pub(crate) fn row_line(&self, key: &str, nth: usize) -> Option<usize> {
         self.rows.get(key)?.get(nth).copied()
@@ -280,6 +285,16 @@ pub(crate) fn write<'l>(
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_contradiction_has_a_cause_and_an_unreadable_value_has_none() {
+        let file = read_policy(
+            "zone = \"a\"\nregistrant_authinfo = true\nregistrant_page = false\nadd_grace_days = \"x\"\n",
+        );
+        let cause = |line| file.cause(file.diagnostics.iter().find(|it| it.line == line).unwrap());
+        assert_eq!(cause(2).unwrap().conflicts_with, "registrant_page");
+        assert_eq!(cause(4), None);
+    }
 
     #[test]
     fn reads_times_as_commands_do() {

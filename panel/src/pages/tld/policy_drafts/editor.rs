@@ -12,7 +12,7 @@ use crate::{
     review::preview,
     stored_texts,
 };
-use operations::{ApplyDraft, Mutation, ReplacePolicy, SaveDraft};
+use operations::{ApplyDraft, FileDiagnostic, Mutation, ReplacePolicy, SaveDraft};
 use registry::{
     DomainName, Outcome, Reply as RegistryReply,
     tld::{self, DraftKey, KEYS, Policy, PolicyDraft, PolicyError},
@@ -66,12 +66,12 @@ fn read_overrides(
     let mut read = operations::read_policy(&file);
     read.policy.keep_table_versions(policy);
 
-    let causes = read.policy.errors();
-    let errors = read.diagnostics.into_iter().take(ERRORS_MAX).map(|diagnostic| DraftError {
-        cause: causes.iter().find(|cause| diagnostic.message.ends_with(&cause.must)).cloned(),
-        message: diagnostic.message,
-    });
-    (read.policy, errors.collect())
+    let error = |diagnostic: &FileDiagnostic| DraftError {
+        message: diagnostic.message.clone(),
+        cause: read.cause(diagnostic),
+    };
+    let errors = read.diagnostics.iter().take(ERRORS_MAX).map(error).collect();
+    (read.policy, errors)
 }
 
 fn text_of(policy: &Policy, key: &str) -> Option<String> {
