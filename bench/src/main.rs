@@ -83,6 +83,9 @@ enum Benchmark {
     /// Compares the registry with a reference; starts both
     #[command(after_help = "Example:\n  bench pair whois --names 1000000 --seconds 3")]
     Pair(compare::Settings),
+    /// Compares RDAP at an edge with ICANN's server, which gets the same responses; starts both
+    #[command(after_help = "Example:\n  bench icann-rdap bin/rdap-srv --slices 20 --seconds 1")]
+    IcannRdap(compare::rdap_against_icann::Settings),
     /// Draws results of `bench pair --json` as an SVG chart
     #[command(after_help = "Example:\n  bench chart WHOIS=whois.json RDAP=rdap.json")]
     Chart(chart::Settings),
@@ -136,6 +139,7 @@ fn main() -> ExitCode {
         Benchmark::Seed(settings) => on_one_thread(settings.run()),
         Benchmark::Registrars(settings) => settings.run(),
         Benchmark::Pair(settings) => on_one_thread(settings.run()),
+        Benchmark::IcannRdap(settings) => settings.run(),
         Benchmark::Chart(settings) => settings.run(),
         Benchmark::Grow(settings) => on_one_thread(settings.run()),
         Benchmark::EppLog(settings) => settings.run(),

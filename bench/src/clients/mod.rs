@@ -9,7 +9,7 @@ pub mod insecure_tls;
 pub mod rdap;
 pub mod whois;
 
-use crate::name_generator::{LABEL_LEN, Labels, NameSampler, Population};
+use crate::name_generator::{LABEL_LEN, Label, Labels, NameSampler, Population};
 use std::{io, net::SocketAddr};
 use tokio::net::TcpStream;
 
@@ -56,7 +56,12 @@ struct Request {
 
 impl Request {
     fn next(&mut self) -> &[u8] {
-        self.bytes[self.at..self.at + LABEL_LEN].copy_from_slice(&self.labels.next());
+        let label = self.labels.next();
+        self.with_label(label)
+    }
+
+    fn with_label(&mut self, label: Label) -> &[u8] {
+        self.bytes[self.at..self.at + LABEL_LEN].copy_from_slice(&label);
         &self.bytes
     }
 

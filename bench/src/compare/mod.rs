@@ -4,6 +4,7 @@
 mod background_writes;
 mod creates_against_etcd;
 mod queries_against_reference;
+pub mod rdap_against_icann;
 mod reference_server_process;
 
 use crate::{
