@@ -177,7 +177,28 @@ impl<B: Backend, L: Fn() -> bool + Send + Sync> DispatchLoop<B, L> {
             }
         }
         state.unrecorded = None;
-        Ok(())
+        self.record_unanswered(state).await
+    }
+
+    /// Keeps the server's error on record while a mail waits for its answer. Pages then say that mail waits.
+    async fn record_unanswered(&self, state: &mut QueueState) -> Result<(), MailError> {
+        let Some((key, error)) = state.unanswered.clone() else { return Ok(()) };
+        let is_waiting = self.view().await?.has(&OUTBOX, &key)?;
+        if !is_waiting {
+            state.unanswered = None;
+            return Ok(());
+        }
+        self.record_server_error(&error).await
+    }
+
+    async fn record_server_error(&self, error: &DeliveryError) -> Result<(), MailError> {
+        let cursor = outbox::load_cursor(&self.view().await?)?;
+        let text = error.to_string();
+        if cursor.has_server_error(&text) {
+            return Ok(());
+        }
+        let advance = MailAdvance { from: cursor.next, to: cursor.next, server_error: Some(text.into()) };
+        self.record(Command::MailAdvance(advance)).await
     }
 
     /// With nothing due, the job still fails while a mail waits for a server that has not answered since.
@@ -185,13 +206,11 @@ impl<B: Backend, L: Fn() -> bool + Send + Sync> DispatchLoop<B, L> {
         if let Some(connection) = state.connection.take() {
             connection.close().await;
         }
-        let view = self.view().await?;
-        let from = outbox::load_cursor(&view)?.next;
+        let from = outbox::load_cursor(&self.view().await?)?.next;
         let to = state.cursor.read;
-        state.unanswered.take_if(|(key, _)| matches!(view.has(&OUTBOX, key), Ok(false)));
-        drop(view);
         if to.0.saturating_sub(from.0) > RECORD_EVERY {
-            self.record(Command::MailAdvance(MailAdvance { from, to, server_error: None })).await?;
+            let server_error = state.unanswered.as_ref().map(|(_, error)| error.to_string().into());
+            self.record(Command::MailAdvance(MailAdvance { from, to, server_error })).await?;
         }
         state.unanswered.clone().map_or(Ok(()), |(_, error)| Err(error.into()))
     }
@@ -234,18 +253,7 @@ impl<B: Backend, L: Fn() -> bool + Send + Sync> DispatchLoop<B, L> {
         };
 
         state.cursor.put_back(next.clone());
-        let cursor = outbox::load_cursor(&self.view().await?)?;
-        // What is recorded may be cut short.
-        let text = error.to_string();
-        if cursor.server_error.is_none_or(|(_, recorded)| !text.starts_with(&*recorded)) {
-            let server_error = Some(text.into());
-            self.record(Command::MailAdvance(MailAdvance {
-                from: cursor.next,
-                to: cursor.next,
-                server_error,
-            }))
-            .await?;
-        }
+        self.record_server_error(&error).await?;
         Err(error.into())
     }
 

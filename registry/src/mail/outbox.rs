@@ -78,6 +78,11 @@ impl OutboxCursor {
     pub fn counts_of(&self, at: Timestamp) -> DeliveryCounts {
         if self.day == day_of(at) { self.counts } else { DeliveryCounts::default() }
     }
+
+    /// Whether this is the server's recorded error, which may be cut short.
+    pub fn has_server_error(&self, error: &str) -> bool {
+        self.server_error.as_ref().is_some_and(|(_, recorded)| error.starts_with(&**recorded))
+    }
 }
 
 /// What became of the mails of a day.
@@ -219,7 +224,12 @@ impl Rule for MailDone {
             None => {}
         }
 
-        store_cursor(ctx, &OutboxCursor { server_error: None, ..cursor })?;
+        // A mail that waits with the server's own error doesn't end the outage, which so keeps its start.
+        let is_same_outage = waits.is_some_and(|mail| cursor.has_server_error(&mail.error));
+        if !(outlasts_outages && is_same_outage) {
+            cursor.server_error = None;
+        }
+        store_cursor(ctx, &cursor)?;
         Ok(Reply::Ok)
     }
 }

@@ -90,6 +90,13 @@ fn mail_recovers_from_each_fault_of_the_mail_server() {
         assert!(!last_error(&registry, "mail").is_empty());
         assert!(server.mails().iter().all(|mail| !mail.contains(&address)), "{name}");
 
+        // The outage stays on record for the panel's pages, also once the mail is set aside.
+        if matches!(mode, ProxyMode::StallAfter(_)) {
+            wait_until!(registry.metric(1, "namingo_mail_refused") > 0.0, "the mail is not set aside");
+        }
+        admin_args(&registry, &["clock", "advance", "1m"]);
+        wait_until!(registry.metric(1, "namingo_mail_server_closed_seconds") > 0.0, "{name}");
+
         proxy.set(ProxyMode::Pass);
         // A mail that was set aside is due again after some minutes.
         mail_to(&server, &address, || drop(admin_args(&registry, &["clock", "advance", "1h"])));

@@ -141,6 +141,23 @@ fn server_outage_holds_the_cursor_and_queued_mail_can_be_dropped() {
 }
 
 #[test]
+fn an_outage_lasts_until_the_server_answers_about_a_mail() {
+    let fixture = with_mails(2);
+    let at = outbox::load_cursor(&fixture.view()).unwrap().next;
+    let outage = MailAdvance { from: at, to: at, server_error: Some("no answer".into()) };
+    fixture.done(&Actor::System, Command::MailAdvance(outage));
+    let since = fixture.now();
+    fixture.advance(HOUR_MS);
+
+    for (error, expected) in [("no answer", Some(since)), ("450", None)] {
+        let result = DeliveryResult::Refused { error: error.into() };
+        fixture.done(&Actor::System, done(next(&fixture).unwrap().key, result, None));
+        let recorded = outbox::load_cursor(&fixture.view()).unwrap().server_error;
+        assert_eq!(recorded.map(|(start, _)| start), expected, "{error}");
+    }
+}
+
+#[test]
 fn a_backlog_reads_a_long_journal_in_parts_and_only_once() {
     let fixture = with_mails(2);
     for _ in 0..45_000 {
