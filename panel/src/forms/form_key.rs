@@ -4,7 +4,7 @@
 //! and the journal keeps it. The API's idempotency keys can't do this, because only registrars have them.
 
 use crate::{page_error::PageError, request_context::RequestContext};
-use registry::{Command, Freshness, Outcome, SvTrid, Timestamp, engine::journal, view};
+use registry::{Command, Freshness, MINUTE_MS, Outcome, SvTrid, Timestamp, engine::journal, view};
 use storage::{StorageError, View};
 use tokio::sync::Mutex;
 
@@ -31,7 +31,8 @@ impl FormKey {
 }
 
 /// Whether a command may run again for the same form. A sign-in uses up its second factor, and each view of personal data
-/// needs its own record.
+/// needs its own record. Messages and a registrant's contacts get a command each, so a form that failed halfway must be able
+/// to do the rest.
 pub fn is_repeatable(command: &Command) -> bool {
     matches!(
         command,
@@ -43,6 +44,8 @@ pub fn is_repeatable(command: &Command) -> bool {
             | Command::DisclosureReveal(_)
             | Command::DisclosureCollect(_)
             | Command::ListExport(_)
+            | Command::PollAck(_)
+            | Command::RegistrantResponse(_)
     )
 }
 
@@ -73,24 +76,31 @@ fn next_attempt(view: &View, first: SvTrid, shown_index: u64) -> Result<Option<S
     for row in view::journal_after(view, shown_index) {
         let row = row?;
         // The overdue tasks that a command has run have its svTRID too.
-        if row.svtrid == next && row.due.is_none() {
+        if row.svtrid.node == first.node && row.svtrid.boot == first.boot && row.due.is_none() {
             if matches!(row.outcome, Outcome::Done(_)) {
                 return Ok(None);
             }
-            next.seq += 1;
+            next.seq = row.svtrid.seq + 1;
         }
         searched += 1 + row.events.len();
         if searched >= SEARCHED_MAX {
             break;
         }
     }
+    if searched < SEARCHED_MAX && shown_index <= view::log_index(view) {
+        return Ok(Some(next));
+    }
 
-    // Recent attempts are found even if the search has ended before them.
-    while let Some(outcome) = journal::remembered(view, &next)? {
-        if matches!(outcome, Outcome::Done(_)) {
+    // The search may have missed attempts. Counting from the start of this minute avoids the svTRIDs of those that are
+    // forgotten, and still gives two nodes the same one.
+    let now = view::state_time(view).0;
+    next.seq = next.seq.max((now - now % MINUTE_MS).unsigned_abs());
+    for attempt in view::recent_svtrids(view, first) {
+        let attempt = attempt?;
+        if matches!(journal::remembered(view, &attempt)?, Some(Outcome::Done(_))) {
             return Ok(None);
         }
-        next.seq += 1;
+        next.seq = next.seq.max(attempt.seq + 1);
     }
     Ok(Some(next))
 }

@@ -10,7 +10,7 @@ use crate::{
     page_error::PageError,
     page_response::{PageResponse, PageResult},
     request_context::{Params, RequestContext},
-    routes::Route,
+    routes::{Route, RouteAccess},
 };
 use axum::http::Uri;
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
@@ -100,7 +100,15 @@ impl SentForm {
     }
 
     /// Runs the route's handler, unless this form has changed something before. A second click waits for the first.
-    pub async fn handle(self, ctx: &RequestContext, route: &Route) -> PageResult {
+    pub async fn handle(mut self, ctx: &RequestContext, route: &Route) -> PageResult {
+        // Another user who sends the same form repeats nothing. But a sign-in has a user only from its second click on.
+        if let Some(current) = &ctx.current_user
+            && route.access != RouteAccess::Anyone
+        {
+            let with_user = [self.fingerprint.as_slice(), current.user.name.as_bytes()].concat();
+            self.fingerprint = digest::digest(&digest::SHA256, &with_user).as_ref().to_vec();
+        }
+
         let forms = &ctx.panel.memory.sent_forms.0;
         let destination = forms.lock().record(self.fingerprint.clone(), Arc::default()).clone();
         let destination = destination.lock_owned().await;

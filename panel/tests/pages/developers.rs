@@ -58,6 +58,29 @@ async fn a_token_is_shown_once_listed_with_its_creator_and_revoked() {
 }
 
 #[tokio::test]
+async fn a_form_that_the_registry_has_refused_can_be_sent_again_until_it_succeeds() {
+    let mut harness = harness();
+    let new = "/developers/webhooks";
+    for number in 0..webhook::ENDPOINTS_MAX {
+        let url = format!("https://hooks{number}.example/");
+        assert_eq!(harness.post(OWNER, new, &[("url", url.as_str())]).await.status, 200);
+    }
+
+    let id = format!("id.{}", harness.index());
+    let fields = [("url", "https://last.example/"), ("once", id.as_str())];
+    for _ in 0..2 {
+        assert_eq!(harness.post(OWNER, new, &fields).await.status, 422);
+    }
+
+    let oldest = webhook::id_text(webhook::all(&harness.view()).unwrap()[0].id);
+    assert_eq!(harness.post(OWNER, &format!("{new}/{oldest}"), &[("form", "delete")]).await.status, 303);
+    assert_has(&harness.post(OWNER, new, &fields).await, &["whsec_"]);
+
+    harness.restart_panel();
+    assert!(harness.post(OWNER, new, &fields).await.location.ends_with("already-sent=yes"));
+}
+
+#[tokio::test]
 async fn a_failed_delivery_is_seen_and_sent_again() {
     let harness = harness();
     let new = "/developers/webhooks";

@@ -43,6 +43,7 @@ pub use public_search::{
 };
 pub use row_lookups::{
     all_contacts, contact_by_id, domains_of_contact, domains_of_host, domains_of_host_near, journal_after,
-    journal_outcomes, journal_row, log_index, recent_journal_row, seller, state_time, zone_state,
+    journal_outcomes, journal_row, log_index, recent_journal_row, recent_svtrids, seller, state_time,
+    zone_state,
 };
 pub use search_pattern::{Pattern, PatternError};

@@ -7,7 +7,7 @@ use crate::{
     contact::Contact,
     engine::{
         journal::{JournalKey, JournalRow},
-        tables::{CONTACT, DOMAIN_CONTACT, DOMAIN_HOST, DOMAIN_SPONSOR, JOURNAL, SELLER, ZONE},
+        tables::{CONTACT, DOMAIN_CONTACT, DOMAIN_HOST, DOMAIN_SPONSOR, JOURNAL, OUTCOME, SELLER, ZONE},
     },
     zone::PublishedZone,
 };
@@ -122,6 +122,11 @@ pub fn recent_journal_row(
 /// The journal rows of the log entries after `index`, oldest first.
 pub fn journal_after(db: &View, index: u64) -> impl Iterator<Item = Result<JournalRow, StorageError>> {
     db.range(&JOURNAL, (index.saturating_add(1), 0)..).map(|row| Ok(row?.1))
+}
+
+/// The svTRIDs of recent commands that count on from `first`, and have its node and boot.
+pub fn recent_svtrids(db: &View, first: SvTrid) -> impl Iterator<Item = Result<SvTrid, StorageError>> {
+    db.range(&OUTCOME, first..SvTrid { seq: u64::MAX, ..first }).map(|row| Ok(row?.0))
 }
 
 /// The contacts of all registrars, sorted by id.

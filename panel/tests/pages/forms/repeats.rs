@@ -1,7 +1,8 @@
 //! A form without a review does its work once. The crawler of the demonstration sends all the others twice.
 
 use crate::harness::{Harness, TestResponse, assert_has, hidden_field};
-use registry::{DAY_MS, cases, view};
+use registry::{CommandKind, DAY_MS, MINUTE_MS, cases, view};
+use std::collections::BTreeSet;
 
 async fn new_id(harness: &Harness) -> String {
     hidden_field(&harness.get("", "/abuse").await, "once")
@@ -79,6 +80,40 @@ async fn another_node_adds_no_second_note_or_file_after_a_lost_response() {
         assert!(second.location.ends_with("already-sent=yes"), "{path}: {}", second.location);
         assert_eq!(journal_length(&harness), rows, "{path}");
     }
+}
+
+#[tokio::test]
+async fn the_same_form_from_another_user_is_no_repeat() {
+    let harness = Harness::new();
+    let id = new_id(&harness).await;
+    assert_eq!(report(&harness, &id, "Spam").await.status, 200);
+
+    let fields = [("text", "Called"), ("once", id.as_str())];
+    for user in ["abuse", "administrator"] {
+        let rows = journal_length(&harness);
+        let sent = harness.post(user, "/cases/1/comment", &fields).await;
+        assert!(sent.location.contains("done=") && journal_length(&harness) > rows, "{user}: {sent:?}");
+    }
+}
+
+#[tokio::test]
+async fn an_attempt_that_the_search_misses_keeps_its_svtrid_to_itself() {
+    let mut harness = Harness::new();
+    let start = harness.index();
+    // Without a log index in the id, only recent attempts are found.
+    for _ in 0..2 {
+        assert_eq!(report(&harness, "id", "Spam").await.status, 200);
+        harness.advance(MINUTE_MS);
+        harness.restart_panel();
+        assert_eq!(report(&harness, "id", "Spam").await.location, "/abuse?already-sent=yes");
+        harness.advance(DAY_MS);
+        harness.restart_panel();
+    }
+
+    let view = harness.view();
+    let rows = view::journal_after(&view, start).map(Result::unwrap);
+    let reports = rows.filter(|row| row.command_kind() == Some(CommandKind::DomainCaseOpen));
+    assert_eq!(reports.map(|row| row.svtrid).collect::<BTreeSet<_>>().len(), 2);
 }
 
 #[tokio::test]

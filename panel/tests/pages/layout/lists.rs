@@ -152,6 +152,23 @@ async fn marking_all_as_read_keeps_a_message_that_came_later() {
 }
 
 #[tokio::test]
+async fn marking_all_as_read_does_the_rest_after_it_failed_halfway() {
+    let mut harness = with_domains(80);
+    let form = harness.get(USER, "/messages?form=read").await;
+    let newest = hidden_field(&form, "newest");
+    let id = hidden_field(&form, "once");
+    let fields = [("all", "yes"), ("newest", newest.as_str()), ("once", id.as_str())];
+    harness.lose_responses_after(1);
+    assert_eq!(harness.post(USER, "/messages", &fields).await.status, 503);
+    assert!(!rows(&harness.get(USER, "/messages").await).is_empty());
+
+    harness.lose_responses_after(i64::MAX);
+    harness.restart_panel();
+    assert_eq!(harness.post(USER, "/messages", &fields).await.status, 303);
+    assert!(rows(&harness.get(USER, "/messages").await).is_empty());
+}
+
+#[tokio::test]
 async fn an_interrupted_renewal_continues_and_renews_each_domain_once() {
     let harness = with_domains(2500);
     let form = harness.get(USER, "/bulk?all=yes&q=n0&act=renew").await.text;
