@@ -251,8 +251,8 @@ fn parse_addresses(ctx: &RequestContext, words: Vec<String>) -> Result<Vec<IpAdd
 }
 
 /// `name` is the host's name afterwards.
-fn dialog(ctx: &RequestContext, title: String, name: &str) -> Dialog {
-    Dialog::new(title, ctx.t("save"), format!("/hosts/{name}")).back(&ctx.url)
+fn dialog(ctx: &RequestContext, title: String, button: &str, name: &str) -> Dialog {
+    Dialog::new(title, ctx.t(button), format!("/hosts/{name}")).back(&ctx.url)
 }
 
 pub async fn create(ctx: RequestContext) -> PageResult {
@@ -261,7 +261,8 @@ pub async fn create(ctx: RequestContext) -> PageResult {
     let addresses = parse_addresses(&ctx, addresses).or_show(&page)?;
     let sponsor = sponsor_field::parse(&ctx).or_show(&page)?.unwrap_or_default();
 
-    let dialog = dialog(&ctx, ctx.t_args("host-create-title", &[("name", name.as_str().into())]), &name);
+    let title = ctx.t_args("host-create-title", &[("name", name.as_str().into())]);
+    let dialog = dialog(&ctx, title, "contact-create-button", &name);
     let request = CreateHost { name, sponsor, addresses, reason: ReasonForm::parse(&ctx)?.reason };
     preview::propose(&ctx, request, dialog, Some(page)).await
 }
@@ -279,7 +280,7 @@ pub async fn update(mut ctx: RequestContext) -> PageResult {
     let new = parse_addresses(&ctx, addresses).or_show(&page)?;
     let [add, remove] = status_switches::changes(&ctx, status_switches::OF_HOST, host.statuses);
 
-    let dialog = dialog(&ctx, page.title.clone(), &name);
+    let dialog = dialog(&ctx, page.title.clone(), "act-update-button", &name);
     let without = |all: &[IpAddr], others: &[IpAddr]| -> Vec<IpAddr> {
         all.iter().filter(|address| !others.contains(address)).copied().collect()
     };

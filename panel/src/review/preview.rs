@@ -32,6 +32,7 @@ use storage::View;
 pub struct Dialog {
     /// `Renew example.test`
     pub(super) title: String,
+    /// It names the action. A bare "Save" doesn't.
     button: String,
     /// Whether the command stops something or can't be undone.
     destructive: bool,
@@ -57,6 +58,11 @@ impl Dialog {
     pub fn new(title: String, button: String, to: impl Into<String>) -> Dialog {
         let done = to.into();
         Dialog { title, button, back: done.clone(), done, ..Dialog::default() }
+    }
+
+    /// Like [`Dialog::new`], for a title that names the action. The button repeats it.
+    pub fn for_action(title: String, to: impl Into<String>) -> Dialog {
+        Dialog::new(title.clone(), title, to)
     }
 
     #[must_use]

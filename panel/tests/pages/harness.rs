@@ -671,6 +671,8 @@ pub fn assert_lacks(page: &TestResponse, texts: &[&str]) {
 /// Confirms a preview.
 pub async fn confirm(harness: &Harness, user_name: &str, preview: &TestResponse) -> TestResponse {
     assert_eq!(preview.status, 200, "{}", preview.text);
+    // A review's button names its action.
+    assert_lacks(preview, &[">Save</button>"]);
     let to = if preview.text.contains("action=\"/apply-all\"") { "/apply-all" } else { "/apply" };
     harness.post(user_name, to, &[("ticket", &hidden_field(preview, "ticket"))]).await
 }

@@ -70,6 +70,14 @@ fn every_text_id_is_defined_and_used() {
 }
 
 #[test]
+fn no_review_is_confirmed_with_a_bare_save() {
+    for path in test_support::files_below(&Path::new(env!("CARGO_MANIFEST_DIR")).join("src")) {
+        let source = fs::read_to_string(&path).unwrap();
+        assert!(!(source.contains("Dialog::") && source.contains("\"save\"")), "{}", path.display());
+    }
+}
+
+#[test]
 fn every_language_has_every_text_with_the_same_variables() {
     assert_eq!(
         CATALOG.all().iter().map(|language| language.tag()).collect::<Vec<_>>(),

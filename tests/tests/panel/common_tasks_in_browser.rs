@@ -204,13 +204,13 @@ async fn rotate_certificate(browser: &Browser) {
         browser.fill("certificate", &pem()).await;
         browser.press("Continue").await;
         browser.wait_for_text("Nothing has changed yet").await;
-        browser.press("Save").await;
+        browser.press("Update EPP access").await;
         browser.wait_for_done().await;
     }
     browser.click("main a[href$='form=withdraw']").await;
     browser.press("Revoke").await;
     browser.wait_for_text("Nothing has changed yet").await;
-    browser.press("Save").await;
+    browser.press("Update EPP access").await;
     browser.wait_for_done().await;
 }
 

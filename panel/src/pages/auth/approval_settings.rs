@@ -44,6 +44,6 @@ pub async fn submit(mut ctx: RequestContext) -> PageResult {
         registrar_access: registrar_access.map(|checked| checked.is_some()),
         payments: payments.map(|checked| checked.is_some()),
     };
-    let dialog = Dialog::new(ctx.t("approval-settings"), ctx.t("save"), PATH);
+    let dialog = Dialog::new(ctx.t("approval-settings"), ctx.t("confirm-settings"), PATH);
     preview::propose(&ctx, with_reason(&ctx, request), dialog, Some(form)).await
 }

@@ -191,8 +191,7 @@ pub async fn send_again(ctx: &RequestContext, number: u64, approval: &Approval, 
     if approval.is_pending(ctx.state_time()) {
         withdrawal.push(RejectApproval { number, reason: String::new() }.prepare(&context).await?.command);
     }
-    let dialog =
-        Dialog::new(title, ctx.t("save"), path(number)).with_steps(Step::all(ctx, withdrawal), Vec::new());
+    let dialog = Dialog::for_action(title, path(number)).with_steps(Step::all(ctx, withdrawal), Vec::new());
     let with_reason = |mut prepared: Prepared| {
         prepared.reason = approval.author.reason().into();
         prepared

@@ -158,7 +158,7 @@ async fn propose(ctx: &RequestContext, name: String, is_staff: bool, page: Page)
     let permissions =
         Permission::ALL.iter().filter(|it| is_checked(it.as_str())).map(ToString::to_string).collect();
     let title = ctx.t_args("role-title", &[("name", translate(ctx, &name).into())]);
-    let dialog = Dialog::new(title, ctx.t("save"), path(&name));
+    let dialog = Dialog::new(title, ctx.t("confirm-permissions"), path(&name));
     let request =
         SetRole { name, for_registrars: !is_staff, permissions, reason: ReasonForm::parse(ctx)?.reason };
     preview::propose(ctx, request, dialog, Some(page)).await

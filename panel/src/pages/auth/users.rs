@@ -387,7 +387,7 @@ fn invite_dialog(ctx: &RequestContext, name: &str) -> Dialog {
 }
 
 fn dialog(ctx: &RequestContext, title: &str, name: &str) -> Dialog {
-    Dialog::new(ctx.t_args(title, &[("name", name.into())]), ctx.t("save"), path(name))
+    Dialog::for_action(ctx.t_args(title, &[("name", name.into())]), path(name))
 }
 
 pub async fn change_role(mut ctx: RequestContext) -> PageResult {

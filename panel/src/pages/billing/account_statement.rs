@@ -573,7 +573,7 @@ pub async fn change(ctx: RequestContext) -> PageResult {
     let PageResponse::Page(page) = statement_page(&ctx, &owner)? else { return Err(PageError::NotFound) };
     let registrar = owner.registrar.handle.clone();
     let name = owner.registrar.profile.name.as_str();
-    let dialog = |title| Dialog::new(ctx.t_args(title, &[("name", name.into())]), ctx.t("save"), &owner.path);
+    let dialog = |title| Dialog::for_action(ctx.t_args(title, &[("name", name.into())]), &owner.path);
 
     if SentForm::parse(&ctx)?.amount.is_some() {
         let PaymentForm { amount, reference, day, .. } = PaymentForm::parse(&ctx).or_show(&page)?;

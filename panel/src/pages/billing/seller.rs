@@ -213,6 +213,6 @@ pub async fn update(mut ctx: RequestContext) -> PageResult {
         based_on: None,
     };
 
-    preview::propose(&ctx, seller, Dialog::new(ctx.t("billing-seller"), ctx.t("save"), "/seller"), Some(page))
-        .await
+    let dialog = Dialog::new(ctx.t("billing-seller"), ctx.t("confirm-seller"), "/seller");
+    preview::propose(&ctx, seller, dialog, Some(page)).await
 }

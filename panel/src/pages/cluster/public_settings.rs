@@ -68,6 +68,6 @@ pub async fn update(mut ctx: RequestContext) -> PageResult {
         das_single_digit: input.das_single_digit.map(|text| !text.is_empty()),
         drills: input.drills.map(|text| !text.is_empty()),
     };
-    let dialog = Dialog::new(ctx.t("menu-public-settings"), ctx.t("save"), PATH);
+    let dialog = Dialog::new(ctx.t("menu-public-settings"), ctx.t("confirm-settings"), PATH);
     preview::propose(&ctx, with_reason(&ctx, update), dialog, Some(form)).await
 }

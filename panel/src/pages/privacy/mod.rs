@@ -320,7 +320,7 @@ pub async fn set_retention(mut ctx: RequestContext) -> PageResult {
         ..UpdateSettings::default()
     };
     let done = if page.is_some() { "/privacy" } else { "/" };
-    let dialog = Dialog::new(ctx.t("privacy-change-retention"), ctx.t("save"), done);
+    let dialog = Dialog::for_action(ctx.t("privacy-change-retention"), done);
     preview::propose(&ctx, with_reason(&ctx, update), dialog, page).await
 }
 

@@ -53,6 +53,6 @@ pub async fn update(mut ctx: RequestContext) -> PageResult {
         max_wait_seconds: Some(input.max_wait_seconds),
         ..UpdateSettings::default()
     };
-    let dialog = Dialog::new(ctx.t("default-budget"), ctx.t("save"), PATH);
+    let dialog = Dialog::new(ctx.t("default-budget"), ctx.t("confirm-budget"), PATH);
     preview::propose(&ctx, with_reason(&ctx, update), dialog, Some(form)).await
 }

@@ -83,7 +83,7 @@ pub fn edit(ctx: &RequestContext) -> Result<Page, PageError> {
 
 async fn propose(ctx: &RequestContext, request: impl Mutation, registrar: &Registrar) -> PageResult {
     let form = page(ctx, registrar);
-    let dialog = Dialog::new(form.title.clone(), ctx.t("save"), path(&registrar.handle));
+    let dialog = Dialog::for_action(form.title.clone(), path(&registrar.handle));
     preview::propose(ctx, with_reason(ctx, request), dialog, Some(form)).await
 }
 

@@ -199,7 +199,7 @@ pub async fn update(mut ctx: RequestContext) -> PageResult {
 }
 
 async fn propose(ctx: &RequestContext, request: impl Mutation, registrar: &Registrar) -> PageResult {
-    let dialog = Dialog::new(ctx.t("access-title"), ctx.t("save"), path(ctx, registrar));
+    let dialog = Dialog::for_action(ctx.t("access-title"), path(ctx, registrar));
     preview::propose(ctx, preview::with_reason(ctx, request), dialog, Some(page(ctx, registrar).await)).await
 }
 

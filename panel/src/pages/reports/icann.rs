@@ -325,7 +325,11 @@ pub async fn submit(ctx: RequestContext) -> PageResult {
         _ => return Err(PageError::NotFound),
     };
 
-    let button = ctx.t(if title == "reports-send" { title } else { "save" });
+    let button = ctx.t(match title {
+        "reports-send" => title,
+        "reports-exemptions" => "desk-confirm",
+        _ => "confirm-figures",
+    });
     let dialog = Dialog::new(ctx.t(title), button, done).back(subject.path());
     preview::show(&ctx, prepared, dialog, Some(page)).await
 }

@@ -150,7 +150,7 @@ pub async fn add(ctx: RequestContext) -> PageResult {
     let RuleForm { network, block, rate, quota, services, until, reason } =
         RuleForm::parse(&ctx).or_show(&form)?;
     let request = AddQueryRule { network, block, rate, quota, services, until: until.map(DateTime), reason };
-    let dialog = Dialog::new(ctx.t("query-rule-add"), ctx.t("save"), USAGE);
+    let dialog = Dialog::for_action(ctx.t("query-rule-add"), USAGE);
     preview::propose(&ctx, request, dialog, Some(form)).await
 }
 

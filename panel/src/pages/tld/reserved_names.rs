@@ -310,7 +310,8 @@ fn dialog(ctx: &RequestContext, zone: &str, labels: &[String], word: &str) -> Di
         [label] => unicode_name(&format!("{label}.{zone}")).into_owned(),
         all => ctx.t_args("batch-names", &[("n", all.len().into())]),
     };
-    Dialog::new(format!("{object}: {}", ctx.t(&format!("mark-{word}"))), ctx.t("save"), PATH)
+    let title = format!("{object}: {}", ctx.t(&format!("mark-{word}")));
+    Dialog::new(title, ctx.t(&format!("confirm-names-{word}")), PATH)
 }
 
 pub async fn change(ctx: RequestContext) -> PageResult {

@@ -280,8 +280,8 @@ pub async fn review(ctx: RequestContext) -> PageResult {
         reason: ReviewForm::parse(&ctx)?.reason,
     };
     let title = ctx.t_args("judge-of", &[("name", handle.into())]);
-    preview::propose(&ctx, review, Dialog::new(title, ctx.t("save"), pages::contact::path(handle)), None)
-        .await
+    let dialog = Dialog::new(title, ctx.t("desk-confirm"), pages::contact::path(handle));
+    preview::propose(&ctx, review, dialog, None).await
 }
 
 pub async fn decide(ctx: RequestContext) -> PageResult {
