@@ -1,4 +1,4 @@
-//! Whatever happens to the state file, a read is right or reports damage. `NAMINGO_DAMAGE_SEEDS` sets how often.
+//! Whatever happens to the state file, a read is right or reports damage.
 
 use crate::support::{Text, options};
 use parking_lot::Mutex;
@@ -182,7 +182,7 @@ fn damage(file: &SharedFile, earlier: &[u8], seed: u64) -> ((PageKind, &'static 
 #[test]
 fn every_read_is_right_or_reports_damage() {
     let files = [files(2), files(3)].concat();
-    let count = std::env::var("NAMINGO_DAMAGE_SEEDS").map_or(300, |count| count.parse().unwrap());
+    let count = 300;
     let mut noticed = BTreeMap::<_, u32>::new();
     for seed in test_support::seeds(count) {
         println!("NAMINGO_SEED={seed}");

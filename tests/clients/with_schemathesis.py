@@ -1,7 +1,7 @@
 """Sends requests that schemathesis generates from the registrar API's OpenAPI document.
 
-No response may be a 5xx, or differ from the document. NAMINGO_API_EXAMPLES sets the number for each operation. With it,
-the requests include invalid ones and boundary values, which take much longer to generate.
+No response may be a 5xx, or differ from the document. At full size, the requests include invalid ones and boundary
+values, which take much longer to generate.
 """
 
 import os
@@ -64,15 +64,15 @@ def after_call(context: Any, case: Any, response: Any) -> None:
         succeeded.add(case.operation.label)
 
 
-examples = os.environ.get("NAMINGO_API_EXAMPLES")
+is_full_size = "NAMINGO_FULL_SIZE" in os.environ
 options = {
     "--url": api_url(),
     "--header": f"Authorization: Bearer {alpha.token}",
     "--tls-verify": str(AUTHORITY),
     "--checks": "not_a_server_error,status_code_conformance,content_type_conformance,response_schema_conformance",
-    "--phases": "coverage,fuzzing" if examples else "fuzzing",
-    "--mode": "all" if examples else "positive",
-    "--max-examples": examples or "3",
+    "--phases": "coverage,fuzzing" if is_full_size else "fuzzing",
+    "--mode": "all" if is_full_size else "positive",
+    "--max-examples": "20" if is_full_size else "3",
     "--seed": "32",
     "--max-redirects": "0",
     "--request-timeout": "90",

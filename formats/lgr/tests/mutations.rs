@@ -1,13 +1,10 @@
 //! Damaged tables never crash the reader, and those that it accepts never crash the rules.
 //!
-//! `NAMINGO_FUZZ_S=600` runs for ten minutes, and `NAMINGO_SEED` chooses other mutations.
+//! At full size it runs for ten minutes. `NAMINGO_SEED` chooses other mutations.
 
 use crate::{DEMO, document, reference_data};
 use registry::idn::VariantIndex;
-use std::{
-    env,
-    time::{Duration, Instant},
-};
+use std::time::{Duration, Instant};
 use test_support::Rng;
 
 const ROUNDS: u64 = 2000;
@@ -90,8 +87,7 @@ fn exercise(file: &str, text: &str, random: &mut Rng) -> bool {
 
 #[test]
 fn mutated_tables_are_accepted_or_refused_with_a_line() {
-    let number = |name: &str| env::var(name).ok().map(|value| value.parse::<u64>().unwrap());
-    let end = number("NAMINGO_FUZZ_S").map(|seconds| Instant::now() + Duration::from_secs(seconds));
+    let end = test_support::is_full_size().then(|| Instant::now() + Duration::from_mins(10));
     let mut seeds = vec![
         ("t.xml", DEMO.to_owned()),
         ("t.xml", document(DATA, RULES)),

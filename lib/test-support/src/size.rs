@@ -1,6 +1,4 @@
 //! Tests that are small in CI, and have their full size before a release.
-//!
-//! `tests/run --full-size` runs the modules that call these functions. So call them in the file of the test.
 
 /// Whether tests run all their repetitions, at their full sizes.
 pub fn is_full_size() -> bool {

@@ -29,9 +29,9 @@ const RATE: u32 = 1000;
 /// Every so many domains one has the silent server.
 const SILENT_EVERY: usize = 4;
 
-/// How many domains there are. `NAMINGO_SCAN_DOMAINS` sets another number.
+/// How many domains there are.
 fn domains() -> usize {
-    std::env::var("NAMINGO_SCAN_DOMAINS").ok().and_then(|n| n.parse().ok()).unwrap_or(4000)
+    test_support::by_size(4000, 100_000)
 }
 
 fn registry(svtrids: &SvTridGenerator, domains: usize) -> Standalone {

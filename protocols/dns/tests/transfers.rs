@@ -18,12 +18,9 @@ use test_support::Deadline;
 use tokio::time::timeout;
 use transfer_client::{Lines, Secondary};
 
-/// How many random commands are sent. `NAMINGO_ZONE_COMMANDS` sets another number.
+/// How many random commands are sent.
 fn commands() -> usize {
-    std::env::var("NAMINGO_ZONE_COMMANDS")
-        .ok()
-        .and_then(|n| n.parse().ok())
-        .unwrap_or_else(|| test_support::by_size(3_000, 10_000))
+    test_support::by_size(3_000, 100_000)
 }
 
 fn file(registrar: &Registrar) -> String {

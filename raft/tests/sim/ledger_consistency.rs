@@ -1,13 +1,13 @@
 //! Registrars buy, renew and delete names while prices change, leaders fail and machines lose power. The ledger must
 //! balance at every index of the log, and each state of each node must equal the state that was checked at its index.
 //!
-//! `NAMINGO_BOOKS=100000` runs that many commands, over as many seeds as it takes.
+//! At full size it runs 100,000 commands, over as many seeds as it takes.
 
 use super::{
     FAULT_PHASE, RECOVERY, client_workload, compare,
     deterministic_runtime::{Seeded, Sim},
     injected_bugs::Mutant,
-    number, run_scenario,
+    run_scenario,
     shared_run_state::{NODES, World},
 };
 use openraft::{async_runtime::AsyncRuntime, type_config::TypeConfigExt};
@@ -167,8 +167,8 @@ fn count_entries(view: &View, counts: &mut BTreeMap<String, u64>) {
 
 #[test]
 fn ledger_balances_at_every_index_across_leaders() {
-    let target_count = number("NAMINGO_BOOKS").unwrap_or(3000);
-    let ends_with_all_kinds = number("NAMINGO_BOOKS").is_none() && !test_support::is_full_size();
+    let target_count: u64 = test_support::by_size(3000, 100_000);
+    let ends_with_all_kinds = !test_support::is_full_size();
     let kinds =
         ["create discounted", "create credit", "renew at a new price", "renew credit", "payment credit"];
     let first_seed = test_support::seed();

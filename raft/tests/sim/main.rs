@@ -284,10 +284,10 @@ fn random_faults_lose_nothing_and_nodes_stay_equal() {
     );
 }
 
-/// All machines lose power under load at random moments and restart, `NAMINGO_CYCLES` times (default 12).
+/// All machines lose power under load at random moments and restart.
 #[test]
 fn power_lost_on_all_nodes_again_and_again_loses_nothing() {
-    let cycles = number("NAMINGO_CYCLES").unwrap_or(12);
+    let cycles: u64 = by_size(12, 200);
     let report = run_scenario(test_support::seed(), Mutant::None, async |world: &Arc<World>| {
         under_load(world, async |world| {
             for _ in 0..cycles {

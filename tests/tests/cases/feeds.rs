@@ -53,10 +53,9 @@ fn with_feeds(sections: &[String], speedup: &'static str) -> TestCluster {
     registry
 }
 
-/// `FEED_LINES` sets the length.
 #[test]
 fn a_long_feed_opens_one_case_in_bounded_memory() {
-    let lines: usize = std::env::var("FEED_LINES").map_or(5_000, |text| text.parse().unwrap());
+    let lines: usize = test_support::by_size(5_000, 1_000_000);
     let requests = Arc::new(AtomicUsize::new(0));
     let counter = requests.clone();
     // the first answer is short, so that the memory before the long one is known

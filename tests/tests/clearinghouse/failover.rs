@@ -8,7 +8,6 @@ use registry::{Timestamp, engine::scheduler::TICK_MAX, launch::ClaimsNotice};
 use serde_json::Value;
 use std::{
     collections::BTreeMap,
-    env,
     process::{Command, Stdio},
     thread,
 };
@@ -92,9 +91,8 @@ fn kill_during_allocation(registry: &mut TestCluster, sole: &[String]) {
 
 #[test]
 fn after_two_failovers_each_name_has_one_winner_one_charge_and_one_report() {
-    // By default just too many for one command.
-    let applications =
-        env::var("NAMINGO_APPLICATIONS").map_or(usize::from(TICK_MAX) + 100, |it| it.parse().unwrap());
+    // In CI just too many for one command.
+    let applications = test_support::by_size(usize::from(TICK_MAX) + 100, 10_000);
     let contested = applications / 50;
     let names: Vec<String> = (0..applications - contested).map(name).collect();
     let mut registry = start(3);

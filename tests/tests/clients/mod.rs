@@ -30,10 +30,6 @@ pub fn beside(path: &str) -> PathBuf {
 
 /// Finds a program. If it is missing, prints that the test is skipped.
 fn tool(name: &str) -> Option<PathBuf> {
-    if env::var_os("NAMINGO_QUICK").is_some() {
-        println!("SKIPPED: foreign clients are left out of a quick run ({name})");
-        return None;
-    }
     let found = env::split_paths(&env::var_os("PATH")?).map(|dir| dir.join(name)).find(|path| path.is_file());
     if found.is_none() {
         test_support::not_installed(name);

@@ -2,7 +2,7 @@
 
 use super::{beside, output, python};
 use serde_json::Value;
-use std::{collections::BTreeSet, env, fs, net::UdpSocket, process::Command};
+use std::{collections::BTreeSet, fs, net::UdpSocket, process::Command};
 use tests::{admin_cli::admin_args, test_cluster::TestCluster};
 
 const DOCUMENT: &str = "../docs/reference/openapi.json";
@@ -31,8 +31,7 @@ fn generated_requests_get_documented_responses() {
     let credentials = registry.data_dir.join("admin");
     let work = tempfile::tempdir().unwrap();
     let url = format!("https://{}", registry.at(1, 7091));
-    let examples =
-        env::var("NAMINGO_API_EXAMPLES").unwrap_or_else(|_| test_support::by_size("1", "3").to_owned());
+    let examples = test_support::by_size("1", "20");
     let mut schemathesis = Command::new(python.with_file_name("schemathesis"));
     schemathesis
         .current_dir(&work)
@@ -46,7 +45,7 @@ fn generated_requests_get_documented_responses() {
         .arg(beside("clients/schemathesis.toml"))
         .arg("run")
         .arg(beside(DOCUMENT))
-        .args(["--url", &url, "--mode", "positive", "--max-examples", &examples]);
+        .args(["--url", &url, "--mode", "positive", "--max-examples", examples]);
     for (flag, file) in
         [("--tls-verify", "ca.crt"), ("--request-cert", "admin.crt"), ("--request-cert-key", "admin.key")]
     {

@@ -1,7 +1,8 @@
 //! Nodes at the edge of the range that `docs/how-to/placement.md` states. Packets are delayed, queued and lost one by
-//! one. `NAMINGO_DISTANCE=full` has the real sizes, and takes ten minutes; `bench world` measures the rates.
+//! one. At full size they take ten minutes; `bench world` measures the rates.
 
-use std::{env, time::Instant};
+use std::time::Instant;
+use test_support::by_size;
 use tests::{
     test_cluster::program,
     wan::{Link, SimulatedWan, WanCluster},
@@ -11,16 +12,12 @@ const VOTER: Link = Link::away(100).with_rate(10);
 const FAR: Link = Link::away(300).with_rate(10);
 const FARTHEST: Link = Link::away(600).with_rate(2);
 
-fn size<T>(small: T, full: T) -> T {
-    if env::var_os("NAMINGO_DISTANCE").is_some() { full } else { small }
-}
-
 /// The first machines get the initial nodes.
 fn start(links: &[Link], roles: &[&str]) -> Option<WanCluster> {
     let wan = SimulatedWan::open_or_skip(links.len() as u64)?;
     (1..).zip(links).for_each(|(machine, link)| wan.set_link(machine, *link));
     let mut cluster = WanCluster::bootstrap(wan, program("namingo-node").parent().unwrap(), roles);
-    cluster.timeout *= size(1, 4);
+    cluster.timeout *= by_size(1, 4);
     Some(cluster)
 }
 
@@ -35,14 +32,14 @@ fn catch_up(cluster: &mut WanCluster, nodes: &[u64], name: &str, mib: usize) {
         let ratio = (cluster.wan.bytes_sent_to(node) - before) as f64 / (mib << 20) as f64;
         println!("node {node} has {mib} MiB after {:.0?}, with {ratio:.2} times the bytes", began.elapsed());
         // TCP's slow start overshoots, which counts for much in a short transfer.
-        assert!(ratio < size(3.0, 1.3));
+        assert!(ratio < by_size(3.0, 1.3));
     }
 }
 
 #[test]
 fn each_role_joins_catches_up_gets_a_snapshot_and_follows_a_failover() {
     let mut joining = vec![("voter", VOTER)];
-    joining.extend(size(vec![], vec![("standby", FAR), ("edge", FAR)]));
+    joining.extend(by_size(vec![], vec![("standby", FAR), ("edge", FAR)]));
     joining.extend([("standby", FARTHEST), ("edge", FARTHEST)]);
     let links: Vec<Link> = [VOTER; 3].into_iter().chain(joining.iter().map(|(_, link)| *link)).collect();
     let Some(mut cluster) = start(&links, &["voter"; 3]) else { return };
@@ -57,7 +54,7 @@ fn each_role_joins_catches_up_gets_a_snapshot_and_follows_a_failover() {
         assert!(status["members"].as_array().unwrap().iter().all(|it| it["reachable"] == true), "{status}");
     }
 
-    let mib = size(1, 30);
+    let mib = by_size(1, 30);
     nodes.iter().for_each(|node| cluster.kill(*node));
     let name = cluster.write_backlog(mib);
     catch_up(&mut cluster, &nodes, &name, mib);
@@ -93,10 +90,10 @@ fn each_role_joins_catches_up_gets_a_snapshot_and_follows_a_failover() {
 #[test]
 fn an_edge_catches_up_although_packets_are_lost() {
     let Some(mut cluster) = start(&[Link::NEAR; 2], &["voter", "edge"]) else { return };
-    let mib = size(1, 3);
+    let mib = by_size(1, 3);
     cluster.kill(2);
     let name = cluster.write_backlog(mib);
-    cluster.wan.set_link(2, size(FAR, FARTHEST).with_loss(10));
+    cluster.wan.set_link(2, by_size(FAR, FARTHEST).with_loss(10));
     catch_up(&mut cluster, &[2], &name, mib);
 }
 
@@ -106,7 +103,7 @@ fn a_large_entry_is_submitted_at_a_distant_standby() {
     // The connections are open already, so the nodes must notice that the route has become longer.
     cluster.wan.set_link(2, FARTHEST);
     cluster.wait_until("the standby reads again", |cluster| cluster.try_admin(2, "tld list").0);
-    let (apply, file_bytes) = cluster.plan_large_entry(2, size(16, 126));
+    let (apply, file_bytes) = cluster.plan_large_entry(2, by_size(16, 126));
 
     let began = Instant::now();
     cluster.admin(2, &apply);

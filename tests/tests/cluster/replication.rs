@@ -11,9 +11,9 @@ use tests::{
     wait_until,
 };
 
-/// How many rounds of create, check and info run over three voters without waiting. `NAMINGO_ROUNDS` changes it.
+/// How many rounds of create, check and info run over three voters without waiting.
 fn rounds() -> usize {
-    std::env::var("NAMINGO_ROUNDS").ok().and_then(|n| n.parse().ok()).unwrap_or_else(|| by_size(60, 200))
+    by_size(60, 10_000)
 }
 
 #[test]

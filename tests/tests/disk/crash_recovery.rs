@@ -1,7 +1,7 @@
 //! Kills nodes under load and restarts them. Nothing acknowledged is lost, no name has two owners, and in the end all
 //! nodes have the same state.
 //!
-//! By default there are a few kills. `NAMINGO_CYCLES=200` does 200, and starts with 100,000 names.
+//! In CI there are a few kills. The full size has 200, and starts with 100,000 names.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -16,19 +16,18 @@ use tests::{
     write_load::{WriteLoad, verify},
 };
 
-/// From this many cycles on, the test starts with this many names.
-const LONG_RUN_CYCLES: usize = 100;
+/// At full size, the test starts with this many names.
 const NAMES: usize = 100_000;
 
 fn cycles() -> usize {
-    std::env::var("NAMINGO_CYCLES").ok().and_then(|n| n.parse().ok()).unwrap_or(4)
+    by_size(4, 200)
 }
 
 #[test]
 fn kills_of_one_or_all_nodes_lose_nothing() {
     let mut registry = TestCluster::start(3, 0);
     let load = WriteLoad::start(&registry, 6, "kill");
-    if cycles() >= LONG_RUN_CYCLES {
+    if test_support::is_full_size() {
         while load.count() < NAMES {
             load.wait_for(1_000, &registry);
         }
@@ -78,7 +77,7 @@ fn five_voters_go_on_without_two_and_lose_nothing() {
 fn a_node_killed_again_and_again_never_repeats_an_identifier() {
     let mut registry = TestCluster::start(1, 0);
     let mut seen = BTreeSet::new();
-    for boot in 0..cycles().max(4) {
+    for boot in 0..cycles() {
         let mut session = registry.session(1, "alpha");
         for n in 0..5 {
             let response = session.register(&format!("boot{boot}n{n}.example"));

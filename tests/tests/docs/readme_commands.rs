@@ -126,12 +126,12 @@ fn keep_cores_busy() -> Arc<()> {
     owner
 }
 
-/// Each run has a new registry. `NAMINGO_TOURS` sets their number.
+/// Each run has a new registry.
 #[test]
 #[ignore = "it takes all cores for many minutes"]
 fn no_drill_of_the_tour_fails_on_busy_cores() {
     let readme = fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("../README.md")).unwrap();
-    let runs: usize = env::var("NAMINGO_TOURS").map_or(20, |runs| runs.parse().unwrap());
+    let runs: usize = 20;
     let mut passed = 0;
     let mut failed = 0;
 

@@ -1,7 +1,7 @@
 //! Registers real second-level labels from `../shared/data/real-labels.txt` through all three nodes of a cluster. On
 //! the way, the leader is killed twice and restarted by hand.
 //!
-//! `NAMINGO_NAMES=all` uses all 100,607 labels. By default only some of them are used, including every A-label.
+//! The full size has all 100,607 labels. Otherwise only some of them are used, including every A-label.
 
 use parking_lot::Mutex;
 use std::{
@@ -40,7 +40,7 @@ fn labels() -> Option<Vec<String>> {
     let text =
         std::fs::read_to_string(test_support::shared("data/real-labels.txt")?).expect("real-labels.txt");
     let all: Vec<&str> = text.lines().collect();
-    let step = if std::env::var("NAMINGO_NAMES").is_ok_and(|v| v == "all") { 1 } else { 48 };
+    let step = test_support::by_size(48, 1);
     let mut chosen: Vec<String> = all
         .iter()
         .enumerate()

@@ -1,4 +1,4 @@
-//! An undo survives the death of its leader. `NAMINGO_UNDO_CHANGES` sets its size.
+//! An undo survives the death of its leader.
 
 use epp_client::command_xml::object;
 use serde_json::{Value, json};
@@ -38,8 +38,7 @@ fn ask(registry: &TestCluster, node: u64, line: &str) -> Value {
 
 #[test]
 fn an_undo_survives_a_killed_leader() {
-    let count: usize =
-        std::env::var("NAMINGO_UNDO_CHANGES").map_or(800, |text| text.parse().expect("a number"));
+    let count: usize = test_support::by_size(800, 100_000);
     let timeout = TIMEOUT + Duration::from_millis(20 * count as u64);
     let mut registry = TestCluster::start(3, 0);
     let mut sessions: Vec<_> = (0..SESSIONS).map(|_| registry.session(registry.leader(), "alpha")).collect();

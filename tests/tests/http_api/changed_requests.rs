@@ -28,7 +28,7 @@ fn change(request: &mut String, rng: &mut Rng) {
 
 #[test]
 fn a_changed_request_causes_no_server_error() {
-    let count = std::env::var("NAMINGO_API_REQUESTS").map_or(500, |text| text.parse::<usize>().unwrap());
+    let count: usize = test_support::by_size(500, 50_000);
     let samples = samples();
     let mut rng = Rng::new(test_support::seed());
     let mut server = any_request::start();

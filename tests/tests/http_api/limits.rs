@@ -12,7 +12,7 @@ use tokio::{
 
 #[test]
 fn pages_have_each_earlier_name_once_while_others_are_created() {
-    let count = std::env::var("NAMINGO_API_NAMES").map_or(250, |text| text.parse::<usize>().unwrap());
+    let count: usize = test_support::by_size(250, 2500);
     let fixture = Fixture::new();
     let server = Server::start(&fixture);
     let names: Vec<String> = (0..count).map(|n| format!("n{n:06}.example")).collect();

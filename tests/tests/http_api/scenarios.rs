@@ -1,7 +1,7 @@
 //! Plays the lifecycle and billing scenarios twice: with the registrars' commands over EPP, and over the API. The
 //! scenarios check their own facts, and both runs must end in the same state.
 //!
-//! `NAMINGO_API_SCENARIO_STEP=1` plays all of them. By default the seed picks every eighth.
+//! The full size plays all of them. Otherwise the seed picks every eighth.
 
 use super::in_process::{Server, frame};
 use crate::{
@@ -347,7 +347,7 @@ fn passes(play: impl Fn(Fixture, &Server)) -> bool {
 }
 
 fn sample<T>(all: &[T]) -> Vec<&T> {
-    let step = std::env::var("NAMINGO_API_SCENARIO_STEP").map_or(8, |text| text.parse::<usize>().unwrap());
+    let step: usize = test_support::by_size(8, 1);
     let chosen: Vec<_> = all.iter().skip(test_support::seed() as usize % step).step_by(step).collect();
     println!("{} of {} scenarios", chosen.len(), all.len());
     assert!(!chosen.is_empty());

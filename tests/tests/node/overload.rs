@@ -2,14 +2,13 @@
 //! not read. Each must end with a clear error or a closed connection and be counted. Memory stays bounded, nothing is
 //! lost, and other clients are served meanwhile.
 //!
-//! By default the numbers are small. `NAMINGO_IDLE` and `NAMINGO_SESSIONS` set those of a real attack.
+//! In CI the numbers are small. The full size has those of a real attack.
 
 use rustix::{
     net::sockopt::set_socket_recv_buffer_size,
     process::{Resource, Rlimit, getrlimit, setrlimit},
 };
 use std::{
-    env,
     io::{self, BufRead, BufReader, Read, Write},
     net::{Ipv4Addr, Shutdown, SocketAddr, TcpStream},
     sync::{
@@ -30,10 +29,6 @@ use tests::{
 const MIB: u64 = 1 << 20;
 /// The ports of the query services.
 const QUERIES: [(&str, u16); 3] = [("whois", 7043), ("das", 7044), ("rdap", 7080)];
-
-fn number(name: &str, default: usize) -> usize {
-    env::var(name).map_or(default, |text| text.parse().unwrap_or_else(|e| panic!("{name}: {e}")))
-}
 
 /// Raises the limit on open files, because every connection is also a file of this process.
 fn allow_files() {
@@ -75,7 +70,7 @@ fn assert_exist(session: &mut Session, labels: &[&str]) {
 #[test]
 fn idle_connections_take_little_and_others_are_served() {
     allow_files();
-    let all = number("NAMINGO_IDLE", 2000);
+    let all: usize = by_size(2000, 10_000);
     let patient = "login_s = 3600\nidle_s = 3600";
     let silent = "idle_s = 3600";
     let registry = with_limits(&[("epp", patient), ("whois", silent), ("das", silent), ("rdap", silent)]);
@@ -107,7 +102,7 @@ fn idle_connections_take_little_and_others_are_served() {
 #[test]
 fn session_limit_gives_2502_and_others_are_served() {
     allow_files();
-    let asked = number("NAMINGO_SESSIONS", 60);
+    let asked: usize = by_size(60, 500);
     let max = asked * 2 / 5;
     let registry = TestCluster::start(1, 0);
     let mut beta = registry.session(1, "beta");
@@ -152,7 +147,7 @@ fn session_limit_gives_2502_and_others_are_served() {
 fn a_flood_of_wrong_passwords_is_refused_and_others_are_served() {
     const SOMEBODY_ELSE: Ipv4Addr = Ipv4Addr::new(127, 0, 0, 2);
     allow_files();
-    let asked = number("NAMINGO_SESSIONS", 60);
+    let asked: usize = by_size(60, 500);
     let registry = TestCluster::start(1, 0);
     let mut beta = registry.session(1, "beta");
     assert_served(&registry, &mut beta, "before");
@@ -240,7 +235,7 @@ fn hostile_input_on_every_port_loses_nothing() {
     let mut beta = registry.session(1, "beta");
     assert_served(&registry, &mut beta, "before");
     let resident = registry.resident();
-    let rounds = number("NAMINGO_ROUNDS_OF_GARBAGE", by_size(1, 3));
+    let rounds: usize = by_size(1, 100);
     thread::scope(|scope| {
         let attacks: Vec<_> = (0..4)
             .map(|_| {

@@ -1,5 +1,5 @@
 //! Checks pages with axe-core on a large light screen and a small dark one: contrast, names, order, landmarks. CI checks
-//! one page of each kind. At full size or with `NAMINGO_AXE=all`, every page is checked. `NAMINGO_PICTURES=all` also adds
+//! one page of each kind. At full size, every page is checked. `NAMINGO_PICTURES=all` also adds
 //! the other colours, and saves pictures in `target/pictures`.
 
 use crate::panel::{billing, browser_driver::Browser};
@@ -147,7 +147,7 @@ async fn every_page_passes_axe() {
     let pictures = target.join("pictures");
 
     let has_all = env::var_os("NAMINGO_PICTURES").is_some();
-    let checks_every_page = has_all || test_support::is_full_size() || env::var_os("NAMINGO_AXE").is_some();
+    let checks_every_page = has_all || test_support::is_full_size();
     assert!(ONE_OF_EACH_KIND.iter().all(|page| PAGES.iter().any(|(_, pages)| pages.contains(page))));
 
     let mut findings = Vec::new();

@@ -8,7 +8,7 @@ use ring::hmac;
 use serde_json::{Value, json};
 use std::{
     cell::Cell,
-    env, fs,
+    fs,
     io::{BufRead, BufReader, Read, Write},
     path::Path,
     time::{Duration, Instant, SystemTime},
@@ -77,10 +77,6 @@ pub struct Browser {
 impl Browser {
     /// Starts a browser. If none is installed, says so and returns `None`.
     pub async fn start(registry: &TestCluster, has_scripts: bool) -> Option<Browser> {
-        if env::var_os("NAMINGO_QUICK").is_some() {
-            println!("SKIPPED: the control panel in a browser is left out of a quick run");
-            return None;
-        }
         let driver = Chromedriver::start()?;
         let port = driver.port;
 

@@ -45,8 +45,7 @@ async fn the_lookup_page_is_accessible_on_an_edge_that_is_cut_off() {
         test_support::not_installed("axe-core");
     }
     let has_pictures = env::var_os("NAMINGO_PICTURES").is_some();
-    let repeats_every_page =
-        has_pictures || test_support::is_full_size() || env::var_os("NAMINGO_AXE").is_some();
+    let repeats_every_page = has_pictures || test_support::is_full_size();
     let mut findings = Vec::new();
     for (size, width, scheme) in [("desktop", 1280, "light"), ("phone", 360, "dark")] {
         let metrics =

@@ -1,10 +1,8 @@
 //! A registrar reads the newest of many messages, and renews all domains of a filter while the leader dies.
-//!
-//! `NAMINGO_RENEWALS=1200` runs it with 1,200 domains and 80 messages.
 
 use crate::panel::{billing::PRICES, browser_driver::Browser};
 use panel::i18n::format_count;
-use std::{env, thread, time::Duration};
+use std::{thread, time::Duration};
 use test_support::Deadline;
 use tests::{admin_cli::admin_args, test_cluster::TestCluster};
 
@@ -39,7 +37,7 @@ fn fill(registry: &TestCluster, domains: usize) {
 async fn reads_the_newest_message_and_renews_a_whole_filter_once() {
     let mut registry = TestCluster::start(3, 0);
     let Some(browser) = Browser::start(&registry, true).await else { return };
-    let domains: usize = env::var("NAMINGO_RENEWALS").map_or(420, |text| text.parse().expect("a number"));
+    let domains: usize = test_support::by_size(420, 5000);
     let count = format_count(domains as u64);
     let newest = format!("complaint {}", domains / DOMAINS_PER_MESSAGE);
     let completed = format!("{count} of {count} domains completed");

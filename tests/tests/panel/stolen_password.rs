@@ -5,10 +5,7 @@ use crate::{
     runbooks::guides::steps,
 };
 use serde_json::{Value, json};
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    env,
-};
+use std::collections::{BTreeMap, BTreeSet};
 use tests::{
     admin_cli::{admin, admin_json},
     api_client::ApiClient,
@@ -18,7 +15,7 @@ use tests::{
     wait_until,
 };
 
-/// How many domains are hijacked, unless `NAMINGO_HIJACKED` says otherwise. It is enough for the alarm.
+/// How many domains are hijacked in CI. It is enough for the alarm.
 const HIJACKED: usize = 60;
 /// The start of the incident and the key of the registrar's own changes, as `docs/how-to/undo.md` shows them.
 const SHOWN_SINCE: &str = "2026-12-31T02:48:19.601Z";
@@ -149,7 +146,7 @@ async fn a_hijack_is_frozen_and_undone_in_twelve_clicks_with_one_approval() {
     if !are_installed(&["knotd", "kdig"]) {
         return;
     }
-    let count = env::var("NAMINGO_HIJACKED").map_or(HIJACKED, |text| text.parse().expect("a number"));
+    let count = test_support::by_size(HIJACKED, 500);
     let registry = TestCluster::start_with_fixed_clock(1, "2027-03-01T12:00:00Z");
     let client = Client::new(&registry);
     let Some(browser) = Browser::start(&registry, true).await else { return };

@@ -3,7 +3,7 @@
 use super::{ENGLISH, between, decode, expected, mark_xml, smd_file, wrapped};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use registry::clearinghouse::Authority;
-use std::{env, fs, path::Path, process::Command};
+use std::{fs, path::Path, process::Command};
 use test_support::Rng;
 use tests::epp_transcript::FOLDER;
 use tmch::signed_mark::{self, SignedMarkError, VerifiedMark};
@@ -193,7 +193,7 @@ fn change(xml: &str, rng: &mut Rng) -> String {
 }
 
 fn assert_changes_are_safe(marks: &[String], ca_file: &Path) {
-    let count: usize = env::var("NAMINGO_MARK_CHANGES").map_or(1000, |text| text.parse().unwrap());
+    let count: usize = test_support::by_size(1000, 20_000);
     let mut rng = Rng::new(test_support::seed());
     let ca = authority(ca_file);
     let signed: Vec<_> = marks.iter().map(|xml| verify(xml, &ca).ok()).collect();

@@ -67,7 +67,7 @@ pub fn read(path: &str) -> String {
 
 /// Every way in gets the same objects, apart from their identifiers.
 pub fn generate(way: &str, seed: u64) -> Vec<Object> {
-    let mixtures = env::var("NAMINGO_VALUE_MIXTURES").map_or(3, |text| text.parse::<usize>().unwrap());
+    let mixtures: usize = test_support::by_size(3, 300);
     let mut rng = test_support::Rng::new(seed);
     let manual = read("../docs/reference/values.md");
 

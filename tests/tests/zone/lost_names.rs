@@ -1,9 +1,9 @@
 //! Nobody loses a name through the registry: a pause, the registry's own names, and servers that lack a part of the zone.
-//! `NAMINGO_LOST_NAMES=full` has the real sizes and intervals. The tests print their times, and assert none.
+//! The full size has the real numbers and intervals. The tests print their times, and assert none.
 
 use serde_json::Value;
 use std::{
-    env, fs, thread,
+    fs, thread,
     time::{Duration, Instant},
 };
 use test_support::{Deadline, by_size};
@@ -15,10 +15,6 @@ use tests::{
 };
 
 const DNS: &str = "{ servers = [\"ns1.nic.example 127.0.0.1\", \"ns.elsewhere.invalid\"] }";
-
-fn sized<T>(small: T, full: T) -> T {
-    if env::var_os("NAMINGO_LOST_NAMES").is_some() { full } else { small }
-}
 
 /// Imports delegated names from `n0` on, which all have this expiry.
 fn import(registry: &TestCluster, tld: &str, count: usize, expiry: &str) {
@@ -40,10 +36,10 @@ fn zone(registry: &TestCluster, name: &str) -> Value {
 
 fn wait_for(what: &str, mut condition: impl FnMut() -> bool) -> Duration {
     let began = Instant::now();
-    let deadline = Deadline::after(Duration::from_secs(sized(90, 900)));
+    let deadline = Deadline::after(Duration::from_secs(by_size(90, 900)));
     while !condition() {
         deadline.check(what);
-        thread::sleep(Duration::from_millis(sized(100, 1000)));
+        thread::sleep(Duration::from_millis(by_size(100, 1000)));
     }
     began.elapsed()
 }
@@ -69,7 +65,7 @@ fn with_writes(registry: &TestCluster, what: &str, date: &str, work: impl FnOnce
 
 #[test]
 fn a_pause_keeps_expired_names_in_the_zone_and_writes_go_on() {
-    let count = env::var("NAMINGO_PAUSED_NAMES").map_or(sized(300, 500_000), |text| text.parse().unwrap());
+    let count = by_size(300, 500_000);
     let registry = TestCluster::start_with_fixed_clock(1, "2027-03-01T12:00:00Z");
     admin(&registry, "tld create isle --open --minimum-data");
     import(&registry, "isle", count, "2027-03-05T12:00:00Z");
@@ -136,10 +132,10 @@ fn a_server_that_lacks_a_third_is_reported_and_a_correct_one_is_not() {
     if !are_installed(&["nsd", "kdig"]) {
         return;
     }
-    let count = sized(600, 100_000);
+    let count = by_size(600, 100_000);
     let mut registry = TestCluster::start(1, 0);
     assert!(registry.stop());
-    registry.configure("[node.1]", &format!("[dns_checks]\nwatch_every_s = {}\n\n[node.1]", sized(1, 60)));
+    registry.configure("[node.1]", &format!("[dns_checks]\nwatch_every_s = {}\n\n[node.1]", by_size(1, 60)));
     registry.restart(1, 0);
     import(&registry, "example", count, &date_in_years(1));
     registry.set_policy("example", &[("dns", DNS)]);
@@ -177,13 +173,13 @@ fn a_server_that_lacks_a_third_is_reported_and_a_correct_one_is_not() {
     // New names sort last, so every sample has one.
     correct.wait_for(&["n1.example", "NS"], "ns.host.invalid.");
     let mut session = registry.session(1, "alpha");
-    let until = Instant::now() + Duration::from_secs(sized(8, 600));
+    let until = Instant::now() + Duration::from_secs(by_size(8, 600));
     for n in (0..).take_while(|_| Instant::now() < until) {
         crate::zone::secondaries::create(&mut session, &format!("z{n:07}.example"));
         if n % 10 == 0 {
             assert_eq!(error_of(good), None);
         }
-        thread::sleep(Duration::from_millis(sized(by_size(40, 10), 10)));
+        thread::sleep(Duration::from_millis(by_size(40, 10)));
     }
 
     drop(incomplete);

@@ -1,6 +1,6 @@
 //! Tests the parser with hostile input: it never panics, and its limits refuse frames that would take it long.
 //!
-//! Set `NAMINGO_MUTATIONS` for more frames and `NAMINGO_SEED` for other ones.
+//! Set `NAMINGO_SEED` for other frames.
 
 use std::fmt::Write;
 
@@ -12,7 +12,7 @@ use epp::{
 };
 use registry::{Refusal, SvTrid};
 
-use crate::schema_conformance::{env_number, golden};
+use crate::schema_conformance::golden;
 use test_support::Rng;
 
 /// Pieces of markup, valid and broken.
@@ -94,7 +94,7 @@ fn damaged(frame: &[u8], rng: &mut Rng) -> Vec<u8> {
 
 #[test]
 fn no_bytes_make_the_parser_panic() {
-    let count = env_number("NAMINGO_MUTATIONS", 20_000);
+    let count: u64 = test_support::by_size(20_000, 100_000);
     let mut rng = Rng::new(test_support::seed());
     let golden = golden();
     for nth in 0..count {

@@ -1,8 +1,7 @@
 //! Compares the parser with the schemas. Sample frames of every command must be accepted. For thousands of random changes
 //! to them, the parser and xmllint must agree.
 //!
-//! Known differences are excluded below, each with its reason. Set `NAMINGO_MUTATIONS` for more changes and
-//! `NAMINGO_SEED` for other ones.
+//! Known differences are excluded below, each with its reason. Set `NAMINGO_SEED` for other changes.
 
 use std::{fmt::Write, fs, path::Path};
 
@@ -109,19 +108,14 @@ fn golden_frames_parse_as_their_commands() {
     }
 }
 
-/// Reads a number from the environment, or returns `default`.
-pub fn env_number(name: &str, default: u64) -> u64 {
-    std::env::var(name).map_or(default, |value| value.parse().unwrap())
-}
-
 #[test]
 fn parser_and_schemas_agree_on_mutations() {
-    let count = env_number("NAMINGO_MUTATIONS", 3_000);
+    let count = test_support::by_size(3_000, 100_000);
     let seed = test_support::seed();
     let golden = golden();
     let mut rng = Rng::new(seed);
     let mut frames = Vec::new();
-    while frames.len() < usize::try_from(count).unwrap() {
+    while frames.len() < count {
         let (_, frame) = rng.choose(&golden);
         let mut root = Node::from_element(&parse_document(frame, &XmlLimits::default()).unwrap());
         for _ in 0..=rng.index(2) {

@@ -1,8 +1,6 @@
 //! The ledger must balance after every command of a random history with price changes, promotions, tokens, fee
 //! waivers, refunds, corrections, returned and reversed payments, corrected invoices, closed months and passing time.
 //! Another node that applies the same log in batches, with restarts in between, must have the same ledger.
-//!
-//! `NAMINGO_BOOKS=100000` runs a longer history.
 
 use crate::{
     billing::{
@@ -33,7 +31,7 @@ use registry::{
     tld::SetPremiumClass,
     types::{authinfo::AuthProof, time::Month},
 };
-use std::{collections::BTreeMap, env};
+use std::collections::BTreeMap;
 use storage::{Read, SimDisk, Store, View};
 use test_support::Rng;
 use toml::Table;
@@ -322,9 +320,8 @@ impl History {
 }
 
 #[test]
-#[allow(clippy::disallowed_methods, reason = "how long the history is does not change the rules")]
 fn ledger_balances_after_every_command() {
-    let commands = env::var("NAMINGO_BOOKS").map_or(3000, |text| text.parse().expect("a number of commands"));
+    let commands = test_support::by_size(3000, 100_000);
     let fixture = Fixture::empty();
     let mut history =
         History { fixture, log: Vec::new(), books: Reconciliation::default(), done: BTreeMap::new() };

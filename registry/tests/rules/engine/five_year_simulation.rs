@@ -29,9 +29,8 @@ const BEHIND_MAX: usize = 200;
 const DELTA: Actor = Actor::Registrar(RegistrarId(6));
 
 /// How many names there are. A few are enough for most runs.
-#[allow(clippy::disallowed_methods, reason = "the size of a longer run is asked for from outside")]
 fn names() -> usize {
-    std::env::var("NAMINGO_YEARS_NAMES").map_or(150, |text| text.parse().expect("a number of names"))
+    test_support::by_size(150, 10_000)
 }
 
 /// A node, and the entries that it has not applied yet.

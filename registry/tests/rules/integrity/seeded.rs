@@ -2,7 +2,7 @@
 //! write every table, and from random ones.
 //!
 //! Each check is broken and repaired once. Then each seed breaks some of them again, and lets a year pass before the
-//! repair. `NAMINGO_FAULT_SEEDS=200` does that four times for each check.
+//! repair. At full size, that happens four times for each check.
 
 use super::trusting_store;
 use crate::{
@@ -74,10 +74,8 @@ struct Site {
 type Sites = BTreeMap<String, Site>;
 
 #[test]
-#[allow(clippy::disallowed_methods, reason = "the number of seeds does not change the rules")]
 fn each_broken_declaration_is_found_and_harms_nothing_else() {
-    let count = std::env::var("NAMINGO_FAULT_SEEDS")
-        .map_or(test_support::by_size(2, 10), |text| text.parse().expect("a number of seeds"));
+    let count = test_support::by_size(2, 200);
     let checks = checks_and_built_tables();
     let sites = sites_of_all(&checks);
     let mut failed = Vec::new();

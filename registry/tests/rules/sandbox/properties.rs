@@ -1,4 +1,4 @@
-//! Random histories in a sandbox. `NAMINGO_SANDBOX_CASES` sets their number.
+//! Random histories in a sandbox.
 
 use super::{
     age, balance, counterparty::request_in, find, messages, offer, request, samples, sandbox, set_balance,
@@ -32,9 +32,8 @@ const POLICIES: &[&str] = &[
     "max_years = 2\ncreate_years = [1, 2]\ntransfer_pending_days = 30",
 ];
 
-#[allow(clippy::disallowed_methods, reason = "a test may use the environment")]
 fn cases() -> usize {
-    std::env::var("NAMINGO_SANDBOX_CASES").map_or(150, |number| number.parse().unwrap())
+    test_support::by_size(150, 1000)
 }
 
 /// Short times, any time, and those around a year's end or its grace period's, where a leap day matters.

@@ -1,11 +1,11 @@
 //! Each seed damages one file of one node, under contended writes. All seeds share a cluster.
 //!
-//! `NAMINGO_DAMAGE_SEEDS` sets their number. A seed repeats the choices, but what the files hold depends on timing.
+//! A seed repeats the choices, but what the files hold depends on timing.
 
 use super::{contended_writes::ContendedWrites, data_file, is_sound};
 use std::{
     collections::BTreeMap,
-    env, fs,
+    fs,
     os::unix::fs::FileExt,
     path::{Path, PathBuf},
     thread::sleep,
@@ -208,7 +208,7 @@ fn run_seed(registry: &mut TestCluster, writes: &ContendedWrites, seed: u64) -> 
 
 #[test]
 fn random_damage_causes_no_wrong_answer_and_loses_nothing() {
-    let count = env::var("NAMINGO_DAMAGE_SEEDS").map_or(5, |text| text.parse().expect("a number of seeds"));
+    let count = test_support::by_size(5, 300);
     let mut registry = TestCluster::start(3, 0);
     let writes = ContendedWrites::start(&registry);
     // This puts the first names into the state files.

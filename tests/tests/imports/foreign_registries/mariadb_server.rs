@@ -1,7 +1,6 @@
 //! A MariaDB server in a temporary folder, which listens only on a socket there.
 
 use std::{
-    env,
     fs::{self, File},
     path::Path,
     process::{Command, Output},
@@ -20,10 +19,6 @@ pub struct MariaDb {
 
 impl MariaDb {
     pub fn start() -> Option<MariaDb> {
-        if env::var_os("NAMINGO_QUICK").is_some() {
-            println!("SKIPPED: MariaDB is left out of a quick run");
-            return None;
-        }
         if !Path::new(SERVER).exists() {
             test_support::not_installed("MariaDB");
             return None;
