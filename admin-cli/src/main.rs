@@ -337,9 +337,14 @@ fn error_text(error: &CliError) -> String {
 }
 
 async fn run(cli: Cli) -> Result<CommandOutput, CliError> {
-    let target = &cli.target.with_environment()?;
+    let target = cli.target.with_environment()?;
     target.options().install();
-    match cli.command {
+    Box::pin(dispatch(cli.command, &target, cli.json)).await
+}
+
+/// Unlike [`run`], this sets nothing for the whole process, so tests that share one can call it.
+async fn dispatch(command: Command, target: &TargetNode, is_json: bool) -> Result<CommandOutput, CliError> {
+    match command {
         Command::Init(init) => Box::pin(init.run()).await,
         Command::Cluster(command) => command.run(target).await,
         Command::Status => commands::cluster::status::show_overview(target).await,
@@ -391,7 +396,7 @@ async fn run(cli: Cli) -> Result<CommandOutput, CliError> {
         Command::InvalidValues(options) => commands::integrity::invalid_values::run(target, &options).await,
         Command::Outcome(command) => command.run(target).await,
         Command::Journal(command) => command.run(target).await,
-        Command::Epp(command) => command.run(target, cli.json),
+        Command::Epp(command) => command.run(target, is_json),
         Command::Rst(command) => command.run(target),
         Command::Manual(command) => command.run(command_line()),
         Command::Completion(command) => command.run(command_line()),

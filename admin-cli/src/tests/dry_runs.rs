@@ -99,7 +99,8 @@ pub(super) async fn run(
     // `parse` would derive all commands again for each line.
     let mut cli = <Cli as clap::FromArgMatches>::from_arg_matches(&matches).unwrap();
     cli.target.is_dry_run = is_dry_run;
-    dry_run::finish(Box::pin(crate::run(cli)).await)
+    let target = cli.target.with_environment()?;
+    dry_run::finish(Box::pin(crate::dispatch(cli.command, &target, cli.json)).await)
 }
 
 async fn status(program: &mut Command, node: &Node, line: &str, is_dry_run: bool) -> u8 {
