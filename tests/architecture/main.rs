@@ -12,6 +12,7 @@ mod counted_work;
 mod doc_links;
 mod finding_texts;
 mod floors;
+mod ignored_tests;
 mod layers;
 mod logged_commands;
 mod module_cycles;

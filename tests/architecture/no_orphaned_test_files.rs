@@ -2,7 +2,7 @@
 
 use super::{
     assert_none,
-    source_scanner::{files, rust},
+    source_scanner::{SourceFile, files, root, rust},
 };
 
 #[test]
@@ -54,7 +54,7 @@ fn a_library_is_built_for_unit_tests_exactly_if_it_has_some() {
     );
 }
 
-/// Looking for doc tests in every crate takes a minute, so `tests/run` looks in one.
+/// Looking for doc tests in every crate takes a minute, so the runners look in one.
 #[test]
 fn only_words_has_doc_tests() {
     let has_doc_test = |text: &str| {
@@ -66,5 +66,13 @@ fn only_words_has_doc_tests() {
     };
     let found = rust().iter().filter(|source| has_doc_test(&source.text));
     let found: Vec<_> = found.map(|source| &source.path).collect();
-    assert_eq!(found, ["lib/words/src/lib.rs"], "add the crate to run_doc_tests in tests/run, and here");
+    assert_eq!(found, ["lib/words/src/lib.rs"], "add the crate to the doc tests in tests/run, and here");
+
+    let is_searched = |manifest: &SourceFile| {
+        root().join(&manifest.path).with_file_name("src/lib.rs").exists()
+            && !manifest.text.contains("doctest = false")
+    };
+    let searched: Vec<_> =
+        files("Cargo.toml").into_iter().filter(is_searched).map(|file| file.path).collect();
+    assert_eq!(searched, ["lib/words/Cargo.toml"], "set `doctest = false` in `[lib]`");
 }

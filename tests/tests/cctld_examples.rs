@@ -64,6 +64,7 @@ fn assert_rescued(registry: &TestCluster) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn expired_cancelled_and_rescued_names_are_right_everywhere() {
     let registry = start("2027-03-01T12:00:00Z");
     let mut alpha = registry.session(1, "alpha");
@@ -135,6 +136,7 @@ fn expired_cancelled_and_rescued_names_are_right_everywhere() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_plan_shows_the_life_of_a_name_and_warns_of_keys_that_cancel_each_other() {
     let registry = TestCluster::start(1, 0);
     let plan = |tld: &str, keys: &str| {
@@ -177,6 +179,7 @@ fn a_plan_shows_the_life_of_a_name_and_warns_of_keys_that_cancel_each_other() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn price_lists_have_the_price_of_a_transfer_only_if_it_is_charged() {
     let registry = start("2027-03-01T12:00:00Z");
     let api = ApiClient::new(&registry, 1, "alpha");
@@ -191,6 +194,7 @@ fn price_lists_have_the_price_of_a_transfer_only_if_it_is_charged() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_registrar_cancels_over_the_api_and_takes_that_back() {
     let registry = TestCluster::start_with_fixed_clock(1, "2027-03-01T12:00:00Z");
     registry.set_policy("example", &[("delete_at_expiry", "true")]);

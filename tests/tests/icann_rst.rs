@@ -101,6 +101,7 @@ fn assert_passed(findings: &[Finding]) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn every_case_passes_on_three_nodes_for_every_kind_of_registry() {
     let registry = TestCluster::start(3, 0);
     for (zone, option, changes) in PROFILES {
@@ -131,6 +132,7 @@ fn every_case_passes_on_three_nodes_for_every_kind_of_registry() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_plan_names_the_cases_that_its_settings_fail() {
     const DNS: &str = "dns = { servers = ['a.example.net', 'b.example.net'], contact = 'dns@example.net' }";
     const PRICES: &str = "currencies = ['EUR']\nprice = [\
@@ -212,6 +214,7 @@ fn a_plan_names_the_cases_that_its_settings_fail() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_mailbox_at_the_tld_itself_fails() {
     // C0 0C points to the name in the question.
     for (rname, is_valid) in [(&b"\x03dns\xC0\x0C"[..], false), (&b"\x03dns\x03nic\xC0\x0C"[..], true)] {

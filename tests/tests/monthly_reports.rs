@@ -16,6 +16,7 @@ fn cells<const N: usize>(csv: &str, columns: [&str; N]) -> [String; N] {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn what_all_nodes_have_answered_is_reported() {
     let mut registry = TestCluster::start_with_fixed_clock_and_edges(1, 1, START);
     registry.speedup = "figures=60";
@@ -82,6 +83,7 @@ fn what_all_nodes_have_answered_is_reported() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn counts_are_exact_through_leader_kills_and_leave_no_history() {
     let mut registry = TestCluster::start_with_fixed_clock_and_edges(3, 1, START);
     registry.speedup = "figures=600";

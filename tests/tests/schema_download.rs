@@ -9,6 +9,7 @@ fn download(source: &Path, target: &Path) -> bool {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn schemas_are_installed_whole_and_unchanged_or_not_at_all() {
     let Some(source) = test_support::schema_path("epp") else { return };
     if Command::new("curl").arg("--version").output().is_err() {

@@ -12,6 +12,7 @@ async fn expect(node: &Node, command: &str, words: &[&str]) -> String {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn staff_announce_and_exempt() {
     let node = Node::start().await;
     expect(&node, "tld create example --open --minimum-data --roid-suffix X", &[]).await;

@@ -29,6 +29,7 @@ pub async fn start() -> Node {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_seller_keeps_what_is_not_given() {
     let node = start().await;
     run_line(
@@ -51,6 +52,7 @@ async fn the_seller_keeps_what_is_not_given() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn only_an_identical_payment_counts_as_a_duplicate() {
     let node = start().await;
     run_line(&node, "billing pay alpha -5.00_EUR --reference bank-1").await;
@@ -63,6 +65,7 @@ async fn only_an_identical_payment_counts_as_a_duplicate() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_dry_run_shows_the_invoices_and_issues_none() {
     let node = start().await;
     run_line(&node, "billing adjust alpha -10.00_EUR --reason fee").await;
@@ -76,6 +79,7 @@ async fn a_dry_run_shows_the_invoices_and_issues_none() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_file_of_payments_means_the_same_however_it_is_saved() {
     let node = start().await;
     let pay = async |text: &str| {
@@ -110,6 +114,7 @@ async fn a_file_of_payments_means_the_same_however_it_is_saved() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_threshold_can_be_removed() {
     let node = start().await;
     let before = run_line(&node, "billing accounts alpha").await;
@@ -120,6 +125,7 @@ async fn a_threshold_can_be_removed() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn an_invoice_has_the_whole_address() {
     let node = start().await;
     let seat =
@@ -134,6 +140,7 @@ async fn an_invoice_has_the_whole_address() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_entries_of_a_statement_name_their_currency() {
     let node = start().await;
     run_line(&node, "billing pay alpha 5.00_EUR --reference R1").await;
@@ -145,6 +152,7 @@ async fn the_entries_of_a_statement_name_their_currency() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_statement_has_only_the_entries_of_its_period() {
     let node = start().await;
     for reference in ["January", "February", "March"] {
@@ -162,6 +170,7 @@ async fn a_statement_has_only_the_entries_of_its_period() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_payers_text_posts_nothing_and_an_unbalanced_statement_waits() {
     let node = start().await;
     let (alpha, _) = registry::registrar::by_handle(&node.backend.store().view(), "alpha").unwrap().unwrap();
@@ -191,6 +200,7 @@ async fn a_payers_text_posts_nothing_and_an_unbalanced_statement_waits() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_encoding_of_a_bank_is_named_once() {
     let node = start().await;
     let import = async |day: u8, options: &[&str]| {
@@ -213,6 +223,7 @@ async fn the_encoding_of_a_bank_is_named_once() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_likely_duplicate_is_refused_and_names_the_known_payment() {
     let node = start().await;
     run_line(&node, "billing pay alpha 5.00_EUR --reference B7001").await;
@@ -241,6 +252,7 @@ async fn a_likely_duplicate_is_refused_and_names_the_known_payment() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_repeated_credit_or_file_is_posted_only_with_force() {
     let node = start().await;
     fs::write(node.data_dir().join("credits.csv"), "alpha,7.00,EUR").unwrap();
@@ -263,6 +275,7 @@ async fn a_repeated_credit_or_file_is_posted_only_with_force() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_transaction_is_reversed_by_its_bank_reference_wherever_it_is_posted() {
     let node = start().await;
     let statement = "date,amount,description,transaction id\n2027-01-01,500.00,domains,B7001";
@@ -294,6 +307,7 @@ async fn a_transaction_is_reversed_by_its_bank_reference_wherever_it_is_posted()
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_corrected_invoice_has_the_amounts_in_its_document_but_not_in_lists() {
     let node = start().await;
     run_line(&node, "billing profile alpha --vat-id nl_001111111_b01").await;
@@ -317,6 +331,7 @@ async fn a_corrected_invoice_has_the_amounts_in_its_document_but_not_in_lists() 
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_reversed_payment_waits_if_it_comes_again_under_another_reference() {
     for (is_assigned, day) in [(true, "2027-01-01"), (false, "2026-12-31")] {
         let node = start().await;
@@ -344,6 +359,7 @@ async fn a_reversed_payment_waits_if_it_comes_again_under_another_reference() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_repeated_file_warns_about_its_reversed_payment() {
     let node = start().await;
     fs::write(node.data_dir().join("paid.csv"), "alpha,5.00,EUR,B1\nalpha,7.00,EUR,B2\n").unwrap();

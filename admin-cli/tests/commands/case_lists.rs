@@ -33,6 +33,7 @@ fn verdict(text: &str, kind: ListKind) -> String {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn every_kind_of_list_takes_one_column_or_asks() {
     for kind in [ListKind::Reported, ListKind::Domains, ListKind::Candidates, ListKind::Labels] {
         for (text, expected) in [
@@ -54,6 +55,7 @@ fn every_kind_of_list_takes_one_column_or_asks() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_label_is_an_entry_only_where_labels_are_expected() {
     let many = Vec::from_iter((0..2000).map(|n| format!("n{n}.example")));
     for (kind, text, expected) in [
@@ -73,6 +75,7 @@ fn a_label_is_an_entry_only_where_labels_are_expected() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_list_gives_the_reported_names_or_is_refused() {
     let mut wrong = Vec::new();
     for (text, expected) in [
@@ -110,6 +113,7 @@ fn a_list_gives_the_reported_names_or_is_refused() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn the_type_of_an_indicator_is_no_header() {
     let text = "domain,a.example,\nurl,hxxp://192.0.2.1/a,\nip,192.0.2[.]2,C2 server\ndomain,b.example,";
     let names = NameList::parse(text, ListKind::Reported, Some("2")).unwrap().names;
@@ -117,6 +121,7 @@ fn the_type_of_an_indicator_is_no_header() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn feeds_report_only_the_listed_domain_and_count_unreadable_lines() {
     let node = start().await;
     let view = node.backend.store().view();
@@ -136,6 +141,7 @@ async fn feeds_report_only_the_listed_domain_and_count_unreadable_lines() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_names_are_shown_before_and_after_a_measure() {
     let node = start().await;
     let comments = format!("#{}\n", "x".repeat(1023)).repeat(1025);
@@ -159,6 +165,7 @@ async fn the_names_are_shown_before_and_after_a_measure() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn an_export_lists_open_cases_and_what_a_redirect_has_replaced() {
     let node = start().await;
     let mut out = String::new();
@@ -180,6 +187,7 @@ async fn an_export_lists_open_cases_and_what_a_redirect_has_replaced() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_file_of_the_largest_size_follows_a_merge_and_comes_back_whole() {
     let node = start().await;
     let ok = async |line: &str| run_ok(&node, &Vec::from_iter(line.split(' '))).await;

@@ -27,6 +27,7 @@ async fn pinned(node: &Node, file: &[u8]) -> String {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_clients_certificate_is_found_in_any_form() {
     let node = Node::start().await;
     run_ok(&node, &["registrar", "create", "alpha", "--name", "Alpha", "--certificate", &"ab".repeat(32)])

@@ -4,6 +4,7 @@ use crate::run_cli::output;
 use std::fs;
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn all_commands_find_the_cluster_file_in_the_same_places() {
     let dir = tempfile::tempdir().unwrap();
     for folder in ["demo", "data/dev"] {

@@ -11,6 +11,7 @@ async fn run(node: &Node, line: &str) -> String {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_dry_run_compares_each_kind_of_record() {
     let node = Node::start().await;
     node.create_registrars(&["alpha", "beta"]).await;
@@ -35,6 +36,7 @@ async fn a_dry_run_compares_each_kind_of_record() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn an_empty_value_stays_null_beside_its_meaning() {
     let node = Node::start().await;
     node.create_registrars(&["alpha"]).await;
@@ -46,6 +48,7 @@ async fn an_empty_value_stays_null_beside_its_meaning() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn an_approval_says_where_a_domain_moves_even_if_it_is_outdated() {
     let node = Node::start().await;
     node.create_registrars(&["alpha", "beta"]).await;
@@ -76,6 +79,7 @@ async fn assert_request_names(node: &Node, number: usize, value: &str) {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn effects_have_the_values_and_the_text_has_them_once() {
     let node = Node::start().await;
     run(&node, SELLER).await;
@@ -95,6 +99,7 @@ async fn effects_have_the_values_and_the_text_has_them_once() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_request_stays_readable_after_its_author_loses_access() {
     for loss in ["suspend operator --reason TEXT", "remove operator", "update operator --role auditor"] {
         let node = Node::start().await;
@@ -108,6 +113,7 @@ async fn a_request_stays_readable_after_its_author_loses_access() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_request_names_its_values_after_somebody_else_has_made_the_change() {
     let node = Node::start().await;
     node.create_registrars(&["alpha", "beta"]).await;

@@ -21,6 +21,7 @@ async fn with_domain() -> Node {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn daily_questions_have_answers() {
     let node = with_domain().await;
     admin(&node, "tld reserve example nic").await;
@@ -48,6 +49,7 @@ async fn daily_questions_have_answers() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_span_counts_back_from_the_time_of_the_registry() {
     let node = with_domain().await;
     node.advance_ms(2 * HOUR_MS);
@@ -66,6 +68,7 @@ async fn a_span_counts_back_from_the_time_of_the_registry() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_search_of_the_epp_log_says_what_it_understood() {
     let node = Node::start().await;
     let out = admin(&node, "epp-log list shop.example 07:02 UTC").await;

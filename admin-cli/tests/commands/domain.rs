@@ -8,6 +8,7 @@ use operations::{ApplyPolicy, PlanPolicy, PolicyPlanned, ShowStatement};
 use serde_json::json;
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn shows_and_changes_a_domain() {
     let node = Node::start().await;
     run_ok(&node, &["tld", "create", "example", "--open", "--minimum-data"]).await;
@@ -47,6 +48,7 @@ async fn shows_and_changes_a_domain() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn finds_domains_and_changes_their_hosts_and_contacts() {
     let node = Node::start().await;
     run_ok(&node, &["tld", "create", "example", "--open", "--minimum-data"]).await;
@@ -91,6 +93,7 @@ async fn finds_domains_and_changes_their_hosts_and_contacts() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_fee_waiver_posts_only_the_list_price() {
     let node = Node::start().await;
     node.create_registrars(&["alpha"]).await;
@@ -119,6 +122,7 @@ async fn a_fee_waiver_posts_only_the_list_price() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn lifting_one_measure_names_the_one_that_remains() {
     let node = Node::start().await;
     run_ok(&node, &["tld", "create", "example", "--open", "--minimum-data"]).await;

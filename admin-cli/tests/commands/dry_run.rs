@@ -11,6 +11,7 @@ use std::fs;
 use storage::Read;
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_dry_run_requests_no_approval_and_prints_no_secret() {
     let node = Node::start().await;
     node.create_registrars(&["alpha"]).await;
@@ -35,6 +36,7 @@ async fn a_dry_run_requests_no_approval_and_prints_no_secret() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_dry_run_covers_all_of_a_file() {
     let node = Node::start().await;
     run_ok(&node, &["tld", "create", "example", "--open", "--minimum-data"]).await;
@@ -54,6 +56,7 @@ async fn a_dry_run_covers_all_of_a_file() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_dry_run_that_runs_the_doctor_reopens_no_finding() {
     let node = Node::start().await;
     let findings = node.request::<RunDoctor>(json!({})).await.findings;
@@ -73,6 +76,7 @@ async fn a_dry_run_that_runs_the_doctor_reopens_no_finding() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_dry_run_does_not_tell_which_contacts_are_a_persons() {
     let node = Node::start().await;
     node.create_registrars(&["alpha"]).await;

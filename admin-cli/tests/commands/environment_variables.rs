@@ -11,6 +11,7 @@ async fn run(variables: &[(&str, &str)], arguments: &str) -> RunOutput {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow: run with tests/run --all"]
 async fn variables_choose_the_node_and_flags_win() {
     let node = Node::start().await;
     let empty = tempfile::tempdir().unwrap();
@@ -54,6 +55,7 @@ async fn variables_choose_the_node_and_flags_win() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_help_names_the_variables_and_every_role() {
     let help = run(&[], "cluster replace-node --help").await.out;
     for variable in ["CONFIG", "DATA_DIR", "NODE", "SOCKET_DIR", "ENDPOINT", "ADMIN_CERT_DIR"] {

@@ -7,6 +7,7 @@ use crate::{
 use std::{fs, os::unix::fs::PermissionsExt};
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_huge_file_is_refused_with_its_name_and_the_limit() {
     let node = Node::start().await;
     let big = node.data_dir().join("big");
@@ -35,6 +36,7 @@ async fn a_huge_file_is_refused_with_its_name_and_the_limit() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_help_states_the_limits() {
     let node = Node::start().await;
     for (command, limits) in [

@@ -4,6 +4,7 @@ use crate::run_cli::output;
 use std::path::Path;
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn the_help_groups_the_commands_and_a_short_one_has_no_connection_options() {
     let help = |line| output(Path::new("/"), &[], line);
     let top = help("--help");

@@ -63,6 +63,7 @@ async fn launched() -> Node {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_plan_checks_the_periods_of_icann() {
     let node = Node::start().await;
     let icann = format!("{POLICY}icann = true\n");
@@ -84,6 +85,7 @@ async fn a_plan_checks_the_periods_of_icann() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn an_auction_file_needs_one_approval() {
     let node = launched().await;
     advance(&node, 1);
@@ -106,6 +108,7 @@ async fn an_auction_file_needs_one_approval() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn an_auction_is_uploaded_whole_or_not_at_all() {
     let node = launched().await;
     advance(&node, 1);
@@ -176,6 +179,7 @@ async fn an_auction_is_uploaded_whole_or_not_at_all() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn staff_need_a_claims_notice_and_are_reported() {
     let node = launched().await;
     advance(&node, 6);
@@ -194,6 +198,7 @@ async fn staff_need_a_claims_notice_and_are_reported() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_release_warns_of_a_missing_account_or_list() {
     let node = Node::start().await;
     let policy = "zone = 'shop'\nicann = true\nlabel_length = [3, 63]\n\

@@ -123,6 +123,7 @@ async fn after_bobs_work() -> Staff {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_runbook_ends_all_that_a_leaver_knows() {
     let staff = after_bobs_work().await;
     staff.play("Suspend the user", &[DONE]).await;
@@ -161,6 +162,7 @@ async fn the_runbook_ends_all_that_a_leaver_knows() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn root_lets_in_whom_a_stolen_account_has_suspended() {
     let staff = Staff::start().await;
     staff.add_administrator(READER);

@@ -34,6 +34,7 @@ async fn start() -> Node {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_cut_list_names_the_cursor_of_its_rest() {
     let node = start().await;
     run_ok(&node, "domain hold shop.example --reason test").await;
@@ -71,6 +72,7 @@ async fn a_cut_list_names_the_cursor_of_its_rest() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_list_of_contacts_has_no_personal_data() {
     let node = start().await;
     let own = run_ok(&node, "contact list --registrar alpha --prefix sh --json").await.out;
@@ -81,6 +83,7 @@ async fn a_list_of_contacts_has_no_personal_data() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn guessed_commands_work_or_name_the_right_one() {
     let node = start().await;
     let file = r#"zone = "shop"
@@ -116,6 +119,7 @@ async fn guessed_commands_work_or_name_the_right_one() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_search_for_people_goes_on_after_its_limit() {
     let node = start().await;
     for n in 0..49 {
@@ -134,6 +138,7 @@ async fn a_search_for_people_goes_on_after_its_limit() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_messages_of_passed_checks_begin_in_one_column() {
     let node = Node::start().await;
     let report = crate::run_cli::run_on(&node, &["doctor"]).await.out;

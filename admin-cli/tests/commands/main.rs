@@ -55,6 +55,7 @@ use std::{
 use support::{KEYS, Node};
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn creates_tlds_and_reserves_labels() {
     let node = Node::start().await;
     let out = run_ok(&node, &["tld", "create", "example", "--open", "--minimum-data"]).await;
@@ -106,6 +107,7 @@ async fn creates_tlds_and_reserves_labels() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn long_lists_are_sent_in_batches() {
     let node = Node::start().await;
     run_ok(&node, &["tld", "create", "example", "--open", "--minimum-data"]).await;
@@ -118,6 +120,7 @@ async fn long_lists_are_sent_in_batches() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn creates_registrars_and_sets_passwords() {
     let node = Node::start().await;
     let opens = |password: &str| {
@@ -161,6 +164,7 @@ async fn creates_registrars_and_sets_passwords() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn creates_domains_and_finds_outcomes() {
     let node = Node::start().await;
     run_ok(&node, &["tld", "create", "example", "--open", "--minimum-data"]).await;
@@ -212,6 +216,7 @@ async fn creates_domains_and_finds_outcomes() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn shows_the_cluster_status() {
     let node = Node::start().await;
     let out = run_ok(&node, &["cluster", "status"]).await;
@@ -240,6 +245,7 @@ fn example() -> (tempfile::TempDir, PathBuf) {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_cluster_is_bootstrapped_and_reached_over_tls() {
     let (dir, path) = example();
     let output = run(dir.path(), "", &["cluster", "init", "--config", "cluster.toml"]).await;
@@ -273,6 +279,7 @@ async fn a_cluster_is_bootstrapped_and_reached_over_tls() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_malformed_tld_is_not_blamed_on_its_roid_suffix() {
     let output = run(tempfile::tempdir().unwrap().path(), "", &["tld", "create", "a b"]).await;
     assert!(output.status == 2 && output.err.contains("\"a b\" is not the name of a TLD"), "{}", output.err);
@@ -280,6 +287,7 @@ async fn a_malformed_tld_is_not_blamed_on_its_roid_suffix() {
 
 /// The node that is named does not exist, so the error shows which file was read, and no connection is made.
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_epp_client_finds_the_file_of_a_cluster() {
     let (dir, path) = example();
     let data_dir = ClusterFile::load(&path).unwrap().data_dir();
@@ -300,6 +308,7 @@ async fn the_epp_client_finds_the_file_of_a_cluster() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn local_errors_are_reported_without_a_node() {
     let dir = tempfile::tempdir().unwrap();
     let output = run(dir.path(), "", &["tld", "list"]).await;
@@ -340,6 +349,7 @@ async fn local_errors_are_reported_without_a_node() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn help_is_complete() {
     let dir = tempfile::tempdir().unwrap();
     let output = run(dir.path(), "", &["--help"]).await;
@@ -352,6 +362,7 @@ async fn help_is_complete() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_registrar_is_changed() {
     let node = Node::start().await;
     run_ok(&node, &["registrar", "create", "alpha", "--name", "Alpha Ltd", "--max-sessions", "5"]).await;
@@ -381,6 +392,7 @@ async fn a_registrar_is_changed() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_refusal_to_remove_the_last_network_does_not_advise_opening_the_registrar() {
     let node = Node::start().await;
     let create = ["registrar", "create", "alpha", "--name", "Alpha", "--allow-from", "192.0.2.0/24"];
@@ -390,6 +402,7 @@ async fn the_refusal_to_remove_the_last_network_does_not_advise_opening_the_regi
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn an_argument_that_looks_like_a_command_is_repeated_as_typed() {
     let node = Node::start().await;
     for name in ["namingo-admin doctor", "run namingo-admin doctor"] {
@@ -399,6 +412,7 @@ async fn an_argument_that_looks_like_a_command_is_repeated_as_typed() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_registrars_certificate_is_replaced_and_its_networks_change() {
     let node = Node::start().await;
     let key = KeyPair::generate().unwrap();
@@ -432,6 +446,7 @@ async fn a_registrars_certificate_is_replaced_and_its_networks_change() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_registrar_is_suspended_and_resumed() {
     let node = Node::start().await;
     run_ok(&node, &["registrar", "create", "alpha", "--name", "Alpha Ltd"]).await;
@@ -450,6 +465,7 @@ async fn a_registrar_is_suspended_and_resumed() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn sealing_keys_are_exported_and_imported_without_a_node() {
     let (dir, _) = example();
     assert_eq!(run(dir.path(), "", &["cluster", "init"]).await.status, 0);
@@ -474,6 +490,7 @@ async fn sealing_keys_are_exported_and_imported_without_a_node() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn key_epochs_are_listed_rotated_and_retired() {
     let node = Node::start().await;
     for (seq, command) in [

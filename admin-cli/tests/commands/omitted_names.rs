@@ -87,6 +87,7 @@ async fn export(node: &Node) -> BTreeMap<&'static str, Table> {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn names_of_a_zone_are_reserved_until_an_import_brings_them() {
     let node = start().await;
     run_ok(&node, &["tld", "reserve", "xa", "www"]).await;
@@ -120,6 +121,7 @@ async fn names_of_a_zone_are_reserved_until_an_import_brings_them() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_domain_that_never_expires_is_not_left_out() {
     let node = start().await;
     write(&node, "files/domains.csv", "name,expiry,registrar\nforever.xa,9999-12-31,alpha\n");
@@ -131,6 +133,7 @@ async fn a_domain_that_never_expires_is_not_left_out() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn names_are_reserved_even_if_no_row_can_be_read() {
     let node = start().await;
     let rows = "alpha,never,date.xa\nalpha,2030-01-31,a@mail.xa,wide.xa\nalpha,#REF!,formula.xa\n\
@@ -145,6 +148,7 @@ async fn names_are_reserved_even_if_no_row_can_be_read() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_deposit_reserves_the_names_of_shifted_rows_and_of_rows_without_a_parent() {
     let node = start().await;
     let domains =
@@ -179,6 +183,7 @@ async fn a_deposit_reserves_the_names_of_shifted_rows_and_of_rows_without_a_pare
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_move_reserves_the_names_that_only_its_old_zone_has() {
     let node = start().await;
     write(&node, "files/domains.csv", "name,expiry,registrar\none.xa,2030-01-31,alpha\n");
@@ -221,6 +226,7 @@ async fn valid_export() -> BTreeMap<&'static str, Table> {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn damaged_cells_free_no_name_and_change_no_other_value() {
     let valid = valid_export().await;
     let mut rng = Rng::new(test_support::seed());

@@ -26,6 +26,7 @@ fn assert_harmless(text: &str) {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn control_characters_are_escaped_in_text_json_and_errors() {
     let node = Node::start().await;
     run_ok(&node, &["tld", "create", "example", "--open", "--minimum-data"]).await;
@@ -56,6 +57,7 @@ async fn control_characters_are_escaped_in_text_json_and_errors() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn disclosure_requests_are_escaped() {
     let node = Node::start().await;
     run_ok(&node, &["tld", "create", "example", "--open", "--minimum-data"]).await;
@@ -91,6 +93,7 @@ async fn disclosure_requests_are_escaped() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn data_for_files_stays_exact() {
     let node = Node::start().await;
     node.create_registrars(&["alpha"]).await;
@@ -101,6 +104,7 @@ async fn data_for_files_stays_exact() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn cells_can_not_flood_a_dry_run_or_add_lines_to_it() {
     let node = Node::start().await;
     run_ok(&node, &["tld", "create", "xa", "--open"]).await;
@@ -123,6 +127,7 @@ async fn cells_can_not_flood_a_dry_run_or_add_lines_to_it() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_suggested_command_survives_a_shell() {
     let node = Node::start().await;
     let name = "it's $(echo 5) `echo 6` *.toml";
@@ -135,6 +140,7 @@ async fn the_suggested_command_survives_a_shell() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_seller_can_not_have_characters_that_xml_forbids() {
     let node = Node::start().await;
     let seller =

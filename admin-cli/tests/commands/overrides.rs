@@ -35,6 +35,7 @@ async fn start() -> Node {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn each_step_names_the_reservation_the_charge_and_the_shortfall() {
     let node = start().await;
     let reserved = "reserved: only staff can register it";
@@ -56,6 +57,7 @@ async fn each_step_names_the_reservation_the_charge_and_the_shortfall() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn unreserving_warns_of_a_missed_drop_fee() {
     let node = start().await;
     let in_time = expect(&node, "tld unreserve shop one --dry-run", 0, &[]).await;
@@ -68,6 +70,7 @@ async fn unreserving_warns_of_a_missed_drop_fee() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_dry_run_of_an_import_states_what_its_renewals_will_cost() {
     let node = start().await;
     std::fs::create_dir(node.data_dir().join("files")).unwrap();

@@ -34,6 +34,7 @@ fn assert_contains(text: &str, parts: &[&str]) {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_policy_is_exported_planned_and_applied() {
     let node = Node::start().await;
     run_ok(&node, &["tld", "create", "example", "--open", "--minimum-data"]).await;
@@ -60,6 +61,7 @@ async fn a_policy_is_exported_planned_and_applied() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_tld_does_not_become_free_by_omission() {
     let node = Node::start().await;
     write(&node, &format!("zone = \"shop\"\n{PRICES}"), "", "");
@@ -81,6 +83,7 @@ async fn admitted(node: &Node) -> String {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_new_tld_is_closed_until_it_is_opened() {
     let node = Node::start().await;
     node.create_registrars(&["alpha"]).await;
@@ -100,6 +103,7 @@ async fn a_new_tld_is_closed_until_it_is_opened() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn closing_a_tld_keeps_its_list_of_registrars() {
     let node = Node::start().await;
     node.create_registrars(&["alpha", "beta"]).await;
@@ -119,6 +123,7 @@ async fn closing_a_tld_keeps_its_list_of_registrars() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_file_opens_a_tld_only_with_its_first_prices_or_the_key_registrars() {
     let node = Node::start().await;
     node.create_registrars(&["alpha"]).await;
@@ -138,6 +143,7 @@ async fn a_file_opens_a_tld_only_with_its_first_prices_or_the_key_registrars() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_repeated_apply_succeeds() {
     let node = Node::start().await;
     write(&node, "zone = \"shop\"\n", "", "");
@@ -150,6 +156,7 @@ async fn a_repeated_apply_succeeds() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn apply_new_creates_a_tld_and_never_changes_one() {
     let node = Node::start().await;
     let new = ["tld", "apply", "gtld.toml", "--new"];
@@ -168,6 +175,7 @@ async fn apply_new_creates_a_tld_and_never_changes_one() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_plan_says_whether_contacts_are_allowed() {
     let node = Node::start().await;
     write(&node, "zone = \"shop\"\n", "", "");
@@ -179,6 +187,7 @@ async fn a_plan_says_whether_contacts_are_allowed() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn errors_name_file_and_line() {
     let node = Node::start().await;
     fs::write(node.data_dir().join("new.toml"), "zone = \"new-names\"\nicann = true\nredemption_days = 40\n")
@@ -198,6 +207,7 @@ async fn errors_name_file_and_line() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_five_errors_of_the_reference_come_at_once() {
     let node = Node::start().await;
     let policy = GTLD
@@ -218,6 +228,7 @@ gtld-premium.csv:812: saltmarsh has the class gld, for which there is no price. 
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn plans_and_diffs_show_what_changes_in_lists() {
     let node = Node::start().await;
     write(&node, GTLD, "opal,silver\nrubin,gold\n", "");
@@ -243,6 +254,7 @@ async fn plans_and_diffs_show_what_changes_in_lists() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn lists_lose_no_row_and_gain_none() {
     let node = Node::start().await;
     write(&node, GTLD, "label,gold\n", "\u{feff}Label,Kind,Note\r\n\r\nlabel,operator,ours, by contract\r\n");
@@ -264,6 +276,7 @@ async fn lists_lose_no_row_and_gain_none() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn every_version_of_the_lists_is_kept() {
     let node = Node::start().await;
     write(&node, GTLD, "opal,silver\n", "nic,operator\n");
@@ -297,6 +310,7 @@ async fn every_version_of_the_lists_is_kept() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn lists_are_read_however_they_are_saved_or_the_plan_says_why_not() {
     let node = Node::start().await;
     let policy = GTLD.replace("\"gtld-premium.csv\"", "'gtld-premium.csv'");
@@ -310,6 +324,7 @@ async fn lists_are_read_however_they_are_saved_or_the_plan_says_why_not() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_key_without_effect_is_an_error() {
     let node = Node::start().await;
     let row = |row: &str| GTLD.replace("price = [", &format!("price = [{{ {row} }},"));
@@ -344,6 +359,7 @@ async fn a_key_without_effect_is_an_error() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_plan_warns_of_indirect_price_increases() {
     let node = Node::start().await;
     node.create_registrars(&["alpha"]).await;
@@ -369,6 +385,7 @@ async fn a_plan_warns_of_indirect_price_increases() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn names_in_any_script_survive_an_export() {
     let node = Node::start().await;
     write(&node, &GTLD.replace("spring", r#"ปีใหม่ \"क्रिसमस\" \\"#), "", "");

@@ -20,6 +20,7 @@ fn write(node: &Node, list: &str) {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn wrong_rows_print_the_first_few_and_a_count() {
     let node = Node::start().await;
     write(&node, &String::from_iter((0..20_000).map(|n| format!("name-{n},nonsense\n"))));
@@ -39,6 +40,7 @@ async fn wrong_rows_print_the_first_few_and_a_count() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_refusal_names_the_exceeded_limit() {
     let node = Node::start().await;
     write(&node, &"a\n".repeat(2_000_002));
@@ -53,6 +55,7 @@ async fn the_refusal_names_the_exceeded_limit() {
 
 /// More than 1 MiB in few rows is stored in batches, too.
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn an_interrupted_apply_continues() {
     let node = Node::start().await;
     let list = String::from_iter((0..4400).map(|n| format!("name-{n},blocked,{}\n", "x".repeat(250))));

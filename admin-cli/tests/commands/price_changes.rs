@@ -27,6 +27,7 @@ async fn start() -> Node {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_cheaper_class_shows_in_the_history() {
     let node = start().await;
     node.register("shop.example").await;
@@ -39,6 +40,7 @@ async fn a_cheaper_class_shows_in_the_history() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_plan_says_what_a_lower_fee_over_needs() {
     let out = plan(&start().await, &format!("{POLICY}fee_over = {{ EUR = \"50.00\" }}")).await;
     assert!(out.contains("--reason, because fee_over falls to 50.00 EUR"), "{out}");

@@ -7,6 +7,7 @@ use crate::{
 };
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_refused_setting_names_its_key_the_cause_and_the_remedy() {
     let node = Node::start().await;
     let long_text = "a".repeat(4001);
@@ -26,6 +27,7 @@ async fn a_refused_setting_names_its_key_the_cause_and_the_remedy() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_rule_for_a_very_wide_network_states_its_reach() {
     let node = Node::start().await;
     let block = |rest: &str| format!("query-rule add --block --reason flood {rest}");

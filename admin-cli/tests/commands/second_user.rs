@@ -50,6 +50,7 @@ pub fn assert_has(text: &str, parts: &[&str]) {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_token_is_printed_at_once_and_exists_after_its_approval() {
     let node = Node::start().await;
     node.create_registrars(&["alpha"]).await;
@@ -79,6 +80,7 @@ async fn a_token_is_printed_at_once_and_exists_after_its_approval() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_doctor_warns_of_a_program_that_can_request_changes() {
     let node = Node::start().await;
     as_root(&node, "user add mover --role support --program").await;
@@ -92,6 +94,7 @@ async fn the_doctor_warns_of_a_program_that_can_request_changes() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_approval_of_a_move_names_the_command_that_carries_it_out() {
     let node = Node::start().await;
     node.create_registrars(&["alpha", "beta"]).await;
@@ -104,6 +107,7 @@ async fn the_approval_of_a_move_names_the_command_that_carries_it_out() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn an_approver_sees_the_warnings_of_the_dry_run() {
     let node = Node::start().await;
     node.create_registrars(&["alpha", "beta"]).await;
@@ -115,6 +119,7 @@ async fn an_approver_sees_the_warnings_of_the_dry_run() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn an_invitation_of_an_unknown_user_asks_for_a_role() {
     let node = Node::start().await;
     let operator = Administrator::of(&node).await;
@@ -122,6 +127,7 @@ async fn an_invitation_of_an_unknown_user_asks_for_a_role() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_summary_of_a_decision_has_no_personal_data() {
     let node = Node::start().await;
     let operator = Administrator::of(&node).await;
@@ -135,6 +141,7 @@ async fn the_summary_of_a_decision_has_no_personal_data() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn payments_wait_under_their_setting_and_so_does_turning_it_off() {
     let node = Node::start().await;
     node.create_registrars(&["alpha"]).await;
@@ -152,6 +159,7 @@ async fn payments_wait_under_their_setting_and_so_does_turning_it_off() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_role_is_set_after_its_approval_and_reset() {
     let node = Node::start().await;
     let operator = Administrator::of(&node).await;
@@ -167,6 +175,7 @@ async fn a_role_is_set_after_its_approval_and_reset() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn an_undo_is_reviewed_in_pages_approved_with_its_selection_and_cancelled() {
     let node = Node::start().await;
     as_root(&node, "tld create example --open --minimum-data").await;
@@ -200,6 +209,7 @@ async fn an_undo_is_reviewed_in_pages_approved_with_its_selection_and_cancelled(
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_audit_log_has_a_large_bulk_number_as_a_string_too() {
     let node = Node::start().await;
     as_root(&node, "tld create example --open --minimum-data").await;
@@ -215,6 +225,7 @@ async fn the_audit_log_has_a_large_bulk_number_as_a_string_too() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_removal_is_checked_at_its_request_and_its_approval_but_not_once_it_is_marked() {
     let untrusted = VoterFacts { may_lead: Some(false), ..VoterFacts::default() };
     let answering = [(1, untrusted), (2, VoterFacts::default())].into();
@@ -233,6 +244,7 @@ async fn a_removal_is_checked_at_its_request_and_its_approval_but_not_once_it_is
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_removal_of_a_voter_outdates_the_request_to_remove_another() {
     let mut cluster = two_nodes();
     cluster.membership.voters.insert(3);

@@ -75,6 +75,7 @@ fn utf16(text: &str) -> Vec<u8> {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn payments_are_posted_as_spreadsheets_save_them() {
     let node = with_account().await;
     let files: [(&[u8], &[&str]); 8] = [
@@ -108,6 +109,7 @@ async fn payments_are_posted_as_spreadsheets_save_them() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn references_that_look_the_same_are_posted_once() {
     let node = with_account().await;
     let plain = "alpha,5,EUR,März 7\n";
@@ -122,6 +124,7 @@ async fn references_that_look_the_same_are_posted_once() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_file_of_payments_with_any_error_posts_nothing() {
     let node = with_account().await;
     run_ok(&node, &["billing", "pay", "alpha", "5.00 EUR", "--reference", "old"]).await;
@@ -166,6 +169,7 @@ async fn a_file_of_payments_with_any_error_posts_nothing() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn entries_are_posted_together_or_their_line_is_named() {
     let node = with_account().await;
     let output =
@@ -185,6 +189,7 @@ async fn entries_are_posted_together_or_their_line_is_named() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn names_are_reserved_as_they_are_typed() {
     let node = Node::start().await;
     run_ok(&node, &["tld", "create", "example", "--open", "--minimum-data"]).await;
@@ -210,6 +215,7 @@ async fn names_are_reserved_as_they_are_typed() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_lists_of_a_policy_are_read_as_they_are_typed() {
     let node = Node::start().await;
     let output = plan(&node, "premium", "cars.shop,gold\nwine.,gold\nshoes,Gold\nbikes,gold,\n").await;
@@ -237,6 +243,7 @@ async fn the_lists_of_a_policy_are_read_as_they_are_typed() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn exported_notes_are_no_formulas_and_come_back_unchanged() {
     let node = Node::start().await;
     run_ok(&node, &["tld", "create", "shop", "--open", "--minimum-data"]).await;
@@ -268,6 +275,7 @@ fn expiry_days(header: &str, rows: &str) -> Vec<String> {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_column_of_dates_is_the_same_in_every_table() {
     let node = with_account().await;
     let expected = ["2026-12-03", "2026-12-28"];
@@ -433,6 +441,7 @@ fn contact_names(path: &Path, spelling: Spelling) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn imports_read_a_table_the_same_in_each_spelling() {
     let [first, second] = TEXTS;
     let table = [
@@ -461,6 +470,7 @@ fn imports_read_a_table_the_same_in_each_spelling() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn statements_and_lists_of_names_are_the_same_in_each_spelling() {
     let [first, second] = TEXTS;
     for spelling in Spelling::ALL {
@@ -482,6 +492,7 @@ fn statements_and_lists_of_names_are_the_same_in_each_spelling() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn payments_and_the_lists_of_a_policy_are_the_same_in_each_spelling() {
     let node = with_account().await;
     let [first, second] = TEXTS;

@@ -23,6 +23,7 @@ fn texts(node: &Node, query: &str) -> Vec<String> {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_name_that_is_registered_again_has_a_life_cycle_of_its_own() {
     let node = Node::start().await;
     admin(&node, "tld create example --open --minimum-data").await;
@@ -56,6 +57,7 @@ async fn a_name_that_is_registered_again_has_a_life_cycle_of_its_own() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_new_report_never_meets_the_journal_of_an_open_one() {
     let node = Node::start().await;
     admin(&node, "tld create example --open --minimum-data").await;
@@ -72,6 +74,7 @@ async fn a_new_report_never_meets_the_journal_of_an_open_one() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn personal_data_and_billing_need_their_permissions() {
     let node = Node::start().await;
     admin(&node, "tld create example --open").await;
@@ -155,6 +158,7 @@ async fn adjust(node: &Node, name: &str, amount: &str) {
 
 /// The story begins on 15 January 2027. Its second year has 366 days.
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn revenue_and_deferred_revenue_of_two_years_are_as_worked_out_by_hand() {
     let node = with_prices().await;
     let go_on = |days: u16| {
@@ -207,6 +211,7 @@ async fn revenue_and_deferred_revenue_of_two_years_are_as_worked_out_by_hand() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_report_for_one_tld_has_no_name_or_amount_of_another() {
     let node = with_prices().await;
     admin(&node, "tld create foreign --open").await;
@@ -241,6 +246,7 @@ async fn a_report_for_one_tld_has_no_name_or_amount_of_another() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_ledger_has_periods_only_on_request() {
     let node = with_prices().await;
     let released = serde_json::json!({"billing": true, "personal_data": false, "reason": ""});

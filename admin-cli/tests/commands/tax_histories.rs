@@ -315,6 +315,7 @@ async fn exported(history: &History, quarter: &str) -> Sums {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn each_quarters_export_equals_its_documents() {
     let mut reached = BTreeSet::new();
     for seed in test_support::seeds(if test_support::is_full_size() { 100 } else { 5 }) {

@@ -31,6 +31,7 @@ fn advance_days(node: &Node, days: i64) {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_late_payment_is_taxed_and_reconciled_on_its_day() {
     let node = start().await;
     run_line(&node, "billing seller --vat-at-payment --rate 2026-01-01=21 --rate 2027-01-01=23").await;
@@ -70,6 +71,7 @@ async fn a_late_payment_is_taxed_and_reconciled_on_its_day() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_statement_has_the_booking_day_of_each_payment() {
     let node = start().await;
     run_line(&node, "billing pay alpha 1.00_EUR --reference B1 --day 2026-12-30").await;
@@ -81,6 +83,7 @@ async fn a_statement_has_the_booking_day_of_each_payment() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn an_ambiguous_day_in_a_file_of_payments_is_refused() {
     let node = start().await;
     let file = "registrar,amount,currency,reference,booking date\n\
@@ -92,6 +95,7 @@ async fn an_ambiguous_day_in_a_file_of_payments_is_refused() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_month_that_is_paid_before_its_close_keeps_its_tax() {
     let node = start().await;
     run_line(&node, "billing seller --vat-at-payment").await;
@@ -105,6 +109,7 @@ async fn a_month_that_is_paid_before_its_close_keeps_its_tax() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn sqlite_has_the_columns_of_the_export_if_the_request_asks_for_tax() {
     let table = REPORT_TABLES.iter().find(|table| table.name == "tax").unwrap();
     assert!(Vec::from_iter(table.columns.iter().map(|column| column.name)).starts_with(&TAX_COLUMNS));
@@ -129,6 +134,7 @@ async fn sqlite_has_the_columns_of_the_export_if_the_request_asks_for_tax() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_period_is_read_as_people_write_it() {
     let read = |text: &str| TaxPeriod::parse(text).map(|period| period.to_string());
     for text in ["2027-Q1", "2027q1", "Q1 2027", "q1/2027", " 2027 \u{2013} Q1 "] {
@@ -147,6 +153,7 @@ fn a_period_is_read_as_people_write_it() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_draft_shows_its_exchange_rate_and_an_unusual_one_is_refused() {
     let node = start().await;
     run_line(&node, "billing seller --currency EUR").await;
@@ -178,6 +185,7 @@ async fn a_draft_shows_its_exchange_rate_and_an_unusual_one_is_refused() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn sqlite_has_every_value_of_the_csv_file() {
     let node = start().await;
     run_line(&node, "billing seller --currency EUR").await;
@@ -216,6 +224,7 @@ async fn sqlite_has_every_value_of_the_csv_file() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_second_account_warns_and_can_be_closed() {
     let node = start().await;
     let prices = ["EUR", "USD"].map(|code| {
@@ -260,6 +269,7 @@ async fn a_second_account_warns_and_can_be_closed() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_manuals_recipe_writes_off_a_debt() {
     let node = start().await;
     run_line(&node, "billing adjust alpha -1000.00_EUR --reason fee").await;
@@ -284,6 +294,7 @@ async fn the_manuals_recipe_writes_off_a_debt() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_pasted_iban_is_checked_as_an_iban() {
     let node = start().await;
     for pasted in ["IBAN_NL91_ABNA_0417_1643_00", "iban:_nl91abna0417164300", "NL-91-ABNA-0417-1643-00"] {

@@ -40,6 +40,7 @@ fn publish(node: &Node, trids: &SvTridGenerator) {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_zone_is_published_held_and_approved() {
     let node = Node::start().await;
     let trids = SvTridGenerator::new(2, 1);
@@ -78,6 +79,7 @@ async fn a_zone_is_published_held_and_approved() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn purged_names_whose_removal_is_withheld_are_listed_and_explained() {
     let node = Node::start().await;
     let trids = SvTridGenerator::new(2, 1);
@@ -115,6 +117,7 @@ async fn purged_names_whose_removal_is_withheld_are_listed_and_explained() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn providers_are_added_and_removed_and_keys_shown_once() {
     let node = Node::start().await;
     let line = "zone provider add quay --server 192.0.2.1:53 --behind-signer [2001:db8::1]:53";
@@ -135,6 +138,7 @@ async fn providers_are_added_and_removed_and_keys_shown_once() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn one_machine_gets_one_file_for_knot() {
     let node = Node::start().await;
     run_ok(&node, &["tld", "create", "example", "--open", "--minimum-data"]).await;
@@ -183,6 +187,7 @@ async fn generated_file(node: &Node, options: &str, name: &str) -> String {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn extra_addresses_stay_until_an_update_names_them() {
     let node = Node::start().await;
     let add =
@@ -221,6 +226,7 @@ async fn extra_addresses_stay_until_an_update_names_them() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_published_address_that_a_file_lacks_gets_a_warning_and_a_command() {
     let node = dual_stack_node().await;
     run_line(&node, "zone provider add quay --server 192.0.2.21:53 --server [2001:db8::21]:53").await;
@@ -241,6 +247,7 @@ async fn a_published_address_that_a_file_lacks_gets_a_warning_and_a_command() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn another_provider_with_only_ipv6_reaches_a_bind_signer_and_its_catalog() {
     let node = dual_stack_node().await;
     let servers = "--server 192.0.2.21:53 --secondary 192.0.2.22:53 --extra-address 192.0.2.21=2001:db8::21";
@@ -258,6 +265,7 @@ async fn another_provider_with_only_ipv6_reaches_a_bind_signer_and_its_catalog()
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_changed_file_tells_whether_it_needs_a_restart_and_what_it_drops() {
     let node = dual_stack_node().await;
     run_line(&node, "zone provider add quay --server 192.0.2.21:53").await;
@@ -289,6 +297,7 @@ async fn a_changed_file_tells_whether_it_needs_a_restart_and_what_it_drops() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn init_names_the_missing_ip_version() {
     let both = "--name-server a.nic.example=192.0.2.1=2001:db8::1,b.nic.example=192.0.2.2=2001:db8::2";
     for (options, of_zone, of_rdap) in [("--gtld", true, true), (both, false, false)] {

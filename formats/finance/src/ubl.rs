@@ -379,6 +379,7 @@ mod tests {
 
     /// Runs the schemas of UBL 2.1 and the rules of EN 16931 as their authors publish them.
     #[test]
+    #[ignore = "needs outside programs: run tests/install, then tests/run --all"]
     fn documents_pass_the_official_validators() {
         let tests = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests");
         let python = tests.join(".venv/bin/python");

@@ -432,6 +432,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "needs outside programs: run tests/install, then tests/run --all"]
     fn promtool_finds_nothing_to_complain_about() {
         let Ok(mut promtool) = Command::new("promtool")
             .args(["check", "metrics"])

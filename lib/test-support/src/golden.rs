@@ -11,6 +11,15 @@ pub fn update_golden(path: &Path, text: &str) -> bool {
     is_wanted
 }
 
+/// Whether a test may write the files of a release. Otherwise it has been skipped, so `--include-ignored` changes no file.
+pub fn is_recording_release() -> bool {
+    let is_wanted = env::var_os("NAMINGO_RECORD_RELEASE").is_some();
+    if !is_wanted {
+        println!("SKIPPED: only tests/scripts/record-release writes the files of a release");
+    }
+    is_wanted
+}
+
 /// Asserts that the file holds exactly `text`. The failure shows the first line that differs.
 #[track_caller]
 pub fn assert_golden(path: &Path, text: &str) {

@@ -16,7 +16,7 @@ mod test_files;
 pub use deadline::{Deadline, TIMEOUT};
 pub use files_below::files_below;
 pub use forged_snapshot::forge_snapshot;
-pub use golden::{assert_golden, update_golden};
+pub use golden::{assert_golden, is_recording_release, update_golden};
 pub use rng::Rng;
 pub use schemas::{csv_escrow_schema, epp_schema, escrow_schema, schema_path};
 pub use seed::{assert_reached, seed, seeds};

@@ -36,6 +36,7 @@ fn rename_host(harness: &Harness) {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_mass_change_is_in_the_inbox_of_staff_and_of_its_registrar() {
     let harness = Harness::new();
     for n in 0..FLOOR {
@@ -81,6 +82,7 @@ fn undo(harness: &Harness, by: &Actor, selection: ChangeSelection) -> u64 {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn only_an_undo_of_its_changes_makes_an_alarm_less_urgent() {
     let harness = Harness::new();
     for n in 0..FLOOR {
@@ -115,6 +117,7 @@ async fn hold_in_bulk(harness: &Harness) -> u64 {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_audit_log_finds_a_bulk_action_by_its_number() {
     let harness = Harness::new();
     let number = hold_in_bulk(&harness).await;
@@ -123,6 +126,7 @@ async fn the_audit_log_finds_a_bulk_action_by_its_number() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_deleted_domain_has_a_history_and_a_past_for_staff_and_its_sponsor() {
     let harness = Harness::new();
     delegate(&harness, "gone.example");
@@ -145,6 +149,7 @@ async fn a_deleted_domain_has_a_history_and_a_past_for_staff_and_its_sponsor() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn past_personal_data_needs_a_reason_and_leaves_an_audit_entry() {
     let harness = Harness::new();
     let handle = harness.add_contact("former", "alpha");
@@ -168,6 +173,7 @@ async fn past_personal_data_needs_a_reason_and_leaves_an_audit_entry() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_audit_log_leads_to_the_history_of_a_deleted_host() {
     let harness = Harness::new();
     let name = "ns.gone.example.net";
@@ -180,6 +186,7 @@ async fn the_audit_log_leads_to_the_history_of_a_deleted_host() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_history_tab_outlasts_its_object() {
     let harness = Harness::new();
     let name = "ns.gone.example.net";
@@ -208,6 +215,7 @@ async fn the_history_tab_outlasts_its_object() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_made_up_cursor_leads_into_no_other_history() {
     let harness = Harness::new();
     rename_host(&harness);
@@ -227,6 +235,7 @@ async fn a_made_up_cursor_leads_into_no_other_history() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_registrar_pages_through_a_long_history() {
     let harness = Harness::new();
     let name = "ns1.alpha-dns.example";
@@ -248,6 +257,7 @@ async fn a_registrar_pages_through_a_long_history() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_registrar_does_not_learn_who_of_staff_suspended_its_user() {
     let harness = Harness::new();
     let suspend = UserSuspend { name: "alpha-engineer".into() };
@@ -257,6 +267,7 @@ async fn a_registrar_does_not_learn_who_of_staff_suspended_its_user() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_audit_log_finds_a_suspension_by_its_registrar_its_words_and_its_approver() {
     let harness = Harness::new();
     harness.operate(crate::harness::add_user("second", registry::auth::Role::Administrator, None));
@@ -283,6 +294,7 @@ async fn the_audit_log_finds_a_suspension_by_its_registrar_its_words_and_its_app
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_audit_log_names_the_registrar_of_an_invoice() {
     let harness = Harness::new();
     let money = Money::parse("-10.00 EUR").unwrap();

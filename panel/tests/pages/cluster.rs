@@ -7,6 +7,7 @@ use operations::{
 use registry::cluster::drill_results::{Drill, DrillRecord};
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn drill_needs_preview_and_step_up() {
     let harness = Harness::new();
     let kind = [("kind", "kill-leader")];
@@ -30,6 +31,7 @@ async fn drill_needs_preview_and_step_up() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_leader_transfer_leads_to_a_page_that_can_be_reloaded() {
     let voters = vec![fake_node::voter(1), fake_node::voter(2)];
     let harness = Harness::with_cluster(&fake_node::cluster_status("test", 2, voters));
@@ -41,6 +43,7 @@ async fn a_leader_transfer_leads_to_a_page_that_can_be_reloaded() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_drill_is_current_until_it_ends_and_one_that_was_not_run_has_not_failed() {
     let harness = Harness::new();
     let store = |drill| {
@@ -59,6 +62,7 @@ async fn a_drill_is_current_until_it_ends_and_one_that_was_not_run_has_not_faile
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn cluster_page_shows_age_of_last_backup() {
     let harness = Harness::new();
     harness.advance(10 * 60_000);
@@ -69,6 +73,7 @@ async fn cluster_page_shows_age_of_last_backup() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn an_overdue_job_is_shown_with_its_last_success_and_error() {
     let page = Harness::new().get("operator", "/cluster").await;
     let (_, jobs) = page.text.split_once("Background jobs").unwrap();
@@ -81,6 +86,7 @@ async fn an_overdue_job_is_shown_with_its_last_success_and_error() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn cluster_page_shows_elections() {
     let page = Harness::new().get("operator", "/cluster").await;
     for text in ["Recent elections", "<summary>Show elections (2)", "current leader", "5 hours"] {
@@ -89,6 +95,7 @@ async fn cluster_page_shows_elections() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn cluster_page_shows_stopped_jobs() {
     let harness = Harness::new();
     let page = harness.get("administrator", "/cluster").await;
@@ -102,6 +109,7 @@ async fn cluster_page_shows_stopped_jobs() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn cluster_page_names_what_keeps_nodes_from_working() {
     let voter = |id: u64, state: MemberState, report: ConsensusReport| MemberStatus {
         addresses: [("epp".to_owned(), format!("192.0.2.{id}:700"))].into(),
@@ -144,6 +152,7 @@ async fn cluster_page_names_what_keeps_nodes_from_working() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_picture_has_every_node_and_says_when_distances_are_simulated() {
     let edge = |id: u64| MemberStatus {
         role: registry::cluster::node::NodeRole::Edge.into(),
@@ -165,6 +174,7 @@ async fn the_picture_has_every_node_and_says_when_distances_are_simulated() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_live_part_has_the_header_and_no_leader_that_is_gone() {
     let mut status = fake_node::cluster_status("test", 2, (1..=3).map(fake_node::voter).collect());
     status.leader = None;

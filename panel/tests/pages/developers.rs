@@ -24,6 +24,7 @@ fn secret(page: &TestResponse, prefix: &str) -> String {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_token_is_shown_once_listed_with_its_creator_and_revoked() {
     let harness = harness();
     let engineer = "alpha-engineer";
@@ -58,6 +59,7 @@ async fn a_token_is_shown_once_listed_with_its_creator_and_revoked() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_form_that_the_registry_has_refused_can_be_sent_again_until_it_succeeds() {
     let mut harness = harness();
     let new = "/developers/webhooks";
@@ -81,6 +83,7 @@ async fn a_form_that_the_registry_has_refused_can_be_sent_again_until_it_succeed
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_failed_delivery_is_seen_and_sent_again() {
     let harness = harness();
     let new = "/developers/webhooks";

@@ -96,6 +96,7 @@ async fn decide(harness: &Harness, user_name: &str, act: &str, fields: &[(&str, 
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn request_goes_from_form_to_disclosure() {
     let harness = setup();
     let taken = send_request(&harness, &[]).await;
@@ -172,6 +173,7 @@ async fn request_goes_from_form_to_disclosure() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn reviews_and_the_inbox_say_that_a_decision_needs_approval() {
     let harness = setup();
     harness.post("", &link_of(&harness).await, &[("say", "confirm")]).await;
@@ -192,6 +194,7 @@ async fn reviews_and_the_inbox_say_that_a_decision_needs_approval() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_proposal_ends_when_the_registrant_changes() {
     let harness = setup();
     harness.post("", &link_of(&harness).await, &[("say", "confirm")]).await;
@@ -213,6 +216,7 @@ async fn a_proposal_ends_when_the_registrant_changes() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn registrant_can_object_before_the_decision() {
     let harness = setup_with(NotifyWhen::Before);
     send_request(&harness, &[]).await;
@@ -240,6 +244,7 @@ async fn registrant_can_object_before_the_decision() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_form_says_what_is_wrong_and_keeps_its_text() {
     let harness = setup();
     let index = harness.index();
@@ -262,6 +267,7 @@ async fn the_form_says_what_is_wrong_and_keeps_its_text() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn requests_are_rate_limited_by_source() {
     let harness = setup();
     for n in 0..11 {
@@ -285,6 +291,7 @@ async fn link_of(harness: &Harness) -> String {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn account_submits_json_with_its_token() {
     let harness = setup();
     let keys = keys();
@@ -328,6 +335,7 @@ async fn account_submits_json_with_its_token() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_policy_is_published_with_its_earlier_versions() {
     let harness = setup();
     let page = harness.get("", "/policy/test").await;
@@ -352,6 +360,7 @@ async fn the_policy_is_published_with_its_earlier_versions() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn hints_say_what_not_to_enter_in_unencrypted_fields() {
     let harness = setup();
     for path in ["/requesters/new", "/cases/new"] {

@@ -16,6 +16,7 @@ use registry::{
 pub const TAB: &str = "href=\"/duties\"";
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn staff_see_a_failing_deposit_then_its_receipt_and_send_it_again() {
     let harness = Harness::new();
     let tld = DomainName::parse("example").unwrap();
@@ -72,6 +73,7 @@ async fn staff_see_a_failing_deposit_then_its_receipt_and_send_it_again() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn monthly_reports_wait_for_finance_once_the_month_is_over() {
     let harness = Harness::new();
     let tld = DomainName::parse("example").unwrap();
@@ -98,6 +100,7 @@ async fn monthly_reports_wait_for_finance_once_the_month_is_over() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_launch_without_its_list_is_in_the_inbox_and_among_the_duties() {
     let harness = Harness::new();
     assert!(!harness.get("operator", "/duties").await.text.contains("Clearinghouse"));

@@ -58,6 +58,7 @@ Text <img src=x onerror=alert(1)>, [a](javascript:alert(1)), [b](JaVaScRiPt:aler
 "#;
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_guide_has_anchors_links_tables_and_images() {
     let harness = Harness::new();
     let page = harness.get("alpha-reader", "/help/docs/how-to/guide.md").await;
@@ -90,6 +91,7 @@ async fn a_guide_has_anchors_links_tables_and_images() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn staff_and_registrars_get_their_own_contents() {
     let harness = Harness::new();
     let parts = async |user, path| {
@@ -105,6 +107,7 @@ async fn staff_and_registrars_get_their_own_contents() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_contents_are_english_in_a_translated_frame() {
     let page =
         Harness::new().request("support", "GET", "/help/", String::new(), &[("accept-language", "de")]).await;
@@ -121,6 +124,7 @@ async fn the_contents_are_english_in_a_translated_frame() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn raw_html_and_script_links_become_text() {
     let page = Harness::new().get("support", "/help/docs/how-to/hostile.md").await;
     assert_has(&page, &["&lt;script&gt;alert(1)&lt;/script&gt;", "&lt;iframe", "&lt;img src=x"]);
@@ -134,6 +138,7 @@ async fn raw_html_and_script_links_become_text() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn only_the_table_is_served() {
     let harness = Harness::new();
     for path in [
@@ -150,6 +155,7 @@ async fn only_the_table_is_served() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_visitor_must_sign_in_and_then_returns_to_the_guide() {
     let harness = Harness::new();
     for path in ["/help/", "/help/docs/how-to/guide.md", "/help/docs/images/page.png", "/help/nothing"] {
@@ -159,6 +165,7 @@ async fn a_visitor_must_sign_in_and_then_returns_to_the_guide() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_help_link_depends_on_the_section_and_the_user() {
     let harness = Harness::new();
     for (user, path, guide) in [
@@ -178,6 +185,7 @@ async fn the_help_link_depends_on_the_section_and_the_user() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_search_for_help_offers_the_manual() {
     let harness = Harness::new();
     for (language, text) in

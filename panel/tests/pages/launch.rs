@@ -54,6 +54,7 @@ async fn apply_for(harness: &Harness, user: &str, name: &str) -> u64 {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn registrars_apply_and_staff_decide() {
     let harness = launched("landrush", "landrush");
     let mut ids = Vec::new();
@@ -107,6 +108,7 @@ async fn registrars_apply_and_staff_decide() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn applications_are_reported_and_found_as_applications() {
     let harness = launched("landrush", "landrush");
     assert_shows(&harness.get(ALPHA, "/zones/shop").await, 200, &["In launch", "Only applications"]);
@@ -124,6 +126,7 @@ async fn applications_are_reported_and_found_as_applications() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_review_of_deletions_says_what_is_lost_and_what_restores_cost() {
     let harness = launched("limited", "first-come");
     let register = |name: &str, servers: Vec<String>| {
@@ -159,6 +162,7 @@ async fn a_review_of_deletions_says_what_is_lost_and_what_restores_cost() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_listed_label_needs_its_notice_and_a_sunrise_needs_epp() {
     let sunrise = launched("sunrise", "start-date-sunrise");
     assert_shows(&sunrise.get(ALPHA, "/domains/new?names=famous.shop").await, 200, &["needs a signed mark"]);

@@ -7,6 +7,7 @@ use crate::{
 use registry::{Actor, Command, reports, tld::Policy};
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn staff_see_a_months_figures_and_enter_those_of_dns() {
     let harness = Harness::new();
     advance_days(&harness, 32);
@@ -39,6 +40,7 @@ async fn staff_see_a_months_figures_and_enter_those_of_dns() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn icann_is_linked_only_for_a_tld_that_needs_it() {
     let harness = Harness::new();
     let figures = "/reports?month=2026-01";

@@ -22,6 +22,7 @@ async fn assert_shows(harness: &Harness, user: &str, path: &str, text: &str, is_
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_maintenance_has_a_banner_from_a_week_before_until_its_end() {
     let harness = Harness::new();
     let stored = || notices::maintenance_for(&harness.view(), None).unwrap();
@@ -68,6 +69,7 @@ async fn a_maintenance_has_a_banner_from_a_week_before_until_its_end() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_registrar_sees_its_notices_but_not_the_other_recipients() {
     let harness = Harness::new();
     complete(&harness, "/notices/new", &[("text", "Only for one"), ("recipients", "alpha")], "Only for one")
@@ -87,6 +89,7 @@ async fn a_registrar_sees_its_notices_but_not_the_other_recipients() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_banner_names_no_system_that_stays_available() {
     let harness = Harness::new();
     let harmless = [("start", "2026-01-02T06:00"), ("end", "2026-01-02T07:00"), ("none", "DNS")];

@@ -80,6 +80,7 @@ fn contact_data(harness: &Harness, handle: &str) -> ContactData {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_reserved_name_gets_its_registrant_and_new_name_servers_with_one_approval() {
     let harness = Harness::new();
     let reserve = ReserveLabel {
@@ -108,6 +109,7 @@ async fn a_reserved_name_gets_its_registrant_and_new_name_servers_with_one_appro
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn two_waiting_requests_can_bring_the_same_new_host() {
     let harness = Harness::new();
     let clerk = clerk(&harness);
@@ -123,6 +125,7 @@ async fn two_waiting_requests_can_bring_the_same_new_host() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn many_domains_get_a_new_name_server() {
     let harness = Harness::new();
     let typed =
@@ -138,6 +141,7 @@ async fn many_domains_get_a_new_name_server() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn an_heir_gets_a_contact_and_the_domain() {
     let harness = Harness::new();
     let clerk = clerk(&harness);
@@ -159,6 +163,7 @@ async fn an_heir_gets_a_contact_and_the_domain() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_picker_shows_staff_what_is_public_and_finds_names() {
     let harness = Harness::new();
     let data = harness::contact_data("ministry");
@@ -188,6 +193,7 @@ async fn the_picker_shows_staff_what_is_public_and_finds_names() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn an_address_changes_after_a_reason_and_an_approval() {
     let harness = Harness::new();
     let clerk = clerk(&harness);
@@ -215,6 +221,7 @@ async fn an_address_changes_after_a_reason_and_an_approval() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_contacts_form_opens_for_one_user_one_contact_and_an_hour() {
     let harness = Harness::new();
     let form = harness.post(CLERK, "/contacts/alpha-owner/open", &[("reason", "letter 12")]).await;
@@ -241,6 +248,7 @@ async fn a_contacts_form_opens_for_one_user_one_contact_and_an_hour() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn glue_and_ds_records_change_and_the_domain_is_renewed() {
     let harness = Harness::new();
     let page = "/domains/alpha-name.test";
@@ -272,6 +280,7 @@ async fn glue_and_ds_records_change_and_the_domain_is_renewed() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_domain_gets_a_code_and_is_deleted_with_its_host_and_restored() {
     let harness = Harness::with_old_domains(&["old.example"]);
     let clerk = clerk(&harness);
@@ -312,6 +321,7 @@ fn letter<'a>(arrived: &'a str, more: &[(&'a str, &'a str)]) -> Vec<(&'a str, &'
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_letter_is_due_from_its_arrival_and_staff_get_the_data_for_the_answer() {
     let harness = disclosure_requests::setup();
     let desk = Browser { harness: &harness, user: "desk" };
@@ -339,6 +349,7 @@ async fn a_letter_is_due_from_its_arrival_and_staff_get_the_data_for_the_answer(
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_form_of_a_letter_says_what_is_wrong_and_what_the_policy_answers() {
     let harness = disclosure_requests::setup();
     let desk = Browser { harness: &harness, user: "desk" };
@@ -369,6 +380,7 @@ async fn the_form_of_a_letter_says_what_is_wrong_and_what_the_policy_answers() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn staff_see_the_organisation_of_a_legal_person_only() {
     let harness = Harness::new();
     for (kind, is_shown) in [("natural", false), ("legal", true)] {

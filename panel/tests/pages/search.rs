@@ -11,6 +11,7 @@ use registry::{
 };
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn numbers_references_and_roids_open_their_object_for_those_who_may_see_it() {
     let harness = Harness::new();
     confirm(
@@ -64,6 +65,7 @@ async fn numbers_references_and_roids_open_their_object_for_those_who_may_see_it
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn the_journal_and_the_index_find_every_domain_by_its_roid() {
     let harness = Harness::new();
     let mut index = RoidIndex::default();
@@ -90,6 +92,7 @@ fn the_journal_and_the_index_find_every_domain_by_its_roid() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn an_old_case_is_found_by_its_reference() {
     let harness = Harness::new();
     for number in 1..=1002 {
@@ -118,6 +121,7 @@ async fn an_old_case_is_found_by_its_reference() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_search_for_people_goes_on_after_its_limit() {
     let harness = Harness::new();
     for number in 0..=contact::ContactSearch::FOUND_MAX {
@@ -138,6 +142,7 @@ async fn a_search_for_people_goes_on_after_its_limit() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_domain_list_uses_or_refuses_each_term() {
     let harness = Harness::new();
     for (query, expected) in [
@@ -150,6 +155,7 @@ async fn the_domain_list_uses_or_refuses_each_term() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_word_finds_the_domains_that_begin_with_it_and_then_those_that_contain_it() {
     let harness = Harness::new();
     for (name, sponsor) in

@@ -34,6 +34,7 @@ fn form_lines(source: &str) -> impl Iterator<Item = &str> {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn every_text_id_is_defined_and_used() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let files =
@@ -70,6 +71,7 @@ fn every_text_id_is_defined_and_used() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn no_review_is_confirmed_with_a_bare_save() {
     for path in test_support::files_below(&Path::new(env!("CARGO_MANIFEST_DIR")).join("src")) {
         let source = fs::read_to_string(&path).unwrap();
@@ -78,6 +80,7 @@ fn no_review_is_confirmed_with_a_bare_save() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn every_language_has_every_text_with_the_same_variables() {
     assert_eq!(
         CATALOG.all().iter().map(|language| language.tag()).collect::<Vec<_>>(),
@@ -91,6 +94,7 @@ async fn page_in(harness: &Harness, language: &str, path: &str) -> String {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn every_kind_of_poll_message_is_translated_with_its_values() {
     let harness = Harness::sandbox();
     let alpha = harness.registrar("alpha").0;
@@ -117,6 +121,7 @@ async fn every_kind_of_poll_message_is_translated_with_its_values() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn countries_are_named_and_sorted_in_the_users_language() {
     let page = page_in(&Harness::new(), "de", "/contacts/new").await;
     let places = ["Ägypten (EG)", "Deutschland (DE)", "Oman (OM)", "Österreich (AT)", "Polen (PL)"];
@@ -124,6 +129,7 @@ async fn countries_are_named_and_sorted_in_the_users_language() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn pages_speak_the_language_of_the_browser() {
     let harness = Harness::new();
     let user = user_with_role(Role::Administrator, None);
@@ -137,6 +143,7 @@ async fn pages_speak_the_language_of_the_browser() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn each_printed_time_can_be_typed() {
     for texts in panel::i18n::Texts::all() {
         for month in 1..=12 {
@@ -158,6 +165,7 @@ fn each_printed_time_can_be_typed() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn readiness_findings_are_translated_with_their_values_and_commands() {
     let harness = Harness::new();
     let page =

@@ -43,6 +43,7 @@ async fn register_bakery(harness: &Harness) -> TestResponse {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn one_form_creates_the_contact_the_hosts_and_the_domain() {
     let harness = Harness::new();
     let review = register_bakery(&harness).await;
@@ -58,6 +59,7 @@ async fn one_form_creates_the_contact_the_hosts_and_the_domain() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_name_that_is_taken_after_the_review_leaves_nothing_behind() {
     let harness = Harness::new();
     let review = register_bakery(&harness).await;
@@ -68,6 +70,7 @@ async fn a_name_that_is_taken_after_the_review_leaves_nothing_behind() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn mistakes_in_the_registration_keep_the_form() {
     let harness = Harness::new();
     for (field, text, expected) in [
@@ -91,6 +94,7 @@ async fn mistakes_in_the_registration_keep_the_form() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn staff_register_a_name_create_a_tld_and_change_access() {
     let harness = Harness::new();
     let fields = |servers| {
@@ -115,6 +119,7 @@ async fn staff_register_a_name_create_a_tld_and_change_access() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn both_registrars_end_a_transfer_on_pages_that_exist() {
     let harness = Harness::new();
     let code = complete(&harness, USER, "/domains/alpha-name.test/code", &[("code", CODE)]).await;
@@ -134,6 +139,7 @@ async fn both_registrars_end_a_transfer_on_pages_that_exist() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn changes_name_servers_and_contacts_in_bulk() {
     let harness = Harness::new();
     let names = ("names", "alpha-name.test alpha-dns.example beta-name.test");
@@ -155,6 +161,7 @@ async fn changes_name_servers_and_contacts_in_bulk() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn support_finds_people_with_a_permission_and_an_audit_entry() {
     let harness = Harness::new();
     let finds = async |user: &str, text: &str, domain: &str| {
@@ -203,6 +210,7 @@ async fn support_finds_people_with_a_permission_and_an_audit_entry() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn search_takes_urls_and_names_of_registrars() {
     let harness = Harness::new();
     for (text, expected) in [
@@ -215,6 +223,7 @@ async fn search_takes_urls_and_names_of_registrars() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_policy_form_has_proper_fields() {
     let harness = Harness::new();
     let page = harness.get("administrator", "/zones/test/rules").await.text;

@@ -202,6 +202,7 @@ async fn ixfr_never_waits_for_axfr() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs outside programs: run tests/install, then tests/run --all"]
 async fn kdig_gets_the_edns_and_tsig_responses_of_the_rfcs() {
     let mut registrar = Registrar::new(test_support::seed());
     let client = Secondary::start(&registrar).await;

@@ -84,6 +84,7 @@ async fn accepted<T>(world: &Arc<World>, command: impl Future<Output = T> + Send
 
 /// No client sends anything, but the leader's regular job continues. At full size, that lasts three days.
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn after_idle_days_the_next_command_is_taken_at_once() {
     simulate(async |world: &Arc<World>| {
         assert!(matches!(create(world, "early.example").await, Some(Outcome::Done(_))));
@@ -109,6 +110,7 @@ fn after_idle_days_the_next_command_is_taken_at_once() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn after_ten_days_of_downtime_the_first_command_is_taken() {
     simulate(async |world: &Arc<World>| {
         assert!(matches!(create(world, "early.example").await, Some(Outcome::Done(_))));
@@ -125,6 +127,7 @@ fn after_ten_days_of_downtime_the_first_command_is_taken() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn after_a_year_time_waits_for_the_operator_and_names_were_renewed() {
     simulate(async |world: &Arc<World>| {
         assert!(matches!(create(world, "old.example").await, Some(Outcome::Done(_))));
@@ -154,6 +157,7 @@ fn after_a_year_time_waits_for_the_operator_and_names_were_renewed() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_node_a_year_ahead_neither_leads_nor_moves_state_time() {
     simulate(async |world: &Arc<World>| {
         let leader = world.leader().ok_or("no leader")?.id();
@@ -199,6 +203,7 @@ fn a_node_a_year_ahead_neither_leads_nor_moves_state_time() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_leader_whose_clock_jumps_hands_over_before_it_stamps_anything() {
     simulate(async |world: &Arc<World>| {
         let leader = world.leader().ok_or("no leader")?.id();
@@ -240,6 +245,7 @@ async fn assert_available(world: &Arc<World>, leader: &Node, term: u64, round: u
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_learner_that_answers_anything_deposes_nobody_and_can_come_back() {
     const LIES: u64 = 150;
     simulate(async |world: &Arc<World>| {
@@ -268,6 +274,7 @@ fn a_learner_that_answers_anything_deposes_nobody_and_can_come_back() {
 
 /// From the start, an edge and an unknown peer tell all nodes whom to follow.
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn nodes_follow_only_voters_while_they_found_and_join() {
     for seed in 1..=3 {
         let played = run_scenario(seed, Mutant::None, async |world: &Arc<World>| {
@@ -317,6 +324,7 @@ fn nodes_follow_only_voters_while_they_found_and_join() {
 /// A node that just started can't know whether its own clock jumped. So only clocks that were right before may confirm
 /// it.
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn two_clocks_that_are_wrong_by_the_same_are_no_majority() {
     simulate(async |world: &Arc<World>| {
         let leader = world.leader().ok_or("no leader")?.id();
@@ -353,6 +361,7 @@ fn two_clocks_that_are_wrong_by_the_same_are_no_majority() {
 
 /// A partly received snapshot can be as large as the state. If its sender goes silent, it must be deleted.
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_snapshot_whose_sender_falls_silent_is_dropped() {
     simulate(async |world: &Arc<World>| {
         let leader = world.leader().ok_or("no leader")?;

@@ -22,6 +22,7 @@ async fn write_bytes(world: &World, id: u64, bytes: usize) {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_distant_standby_reads_and_writes_after_a_slow_handshake_and_is_not_silent() {
     simulate_with_clients(15, 0, async |world: &Arc<World>| {
         world.lock().network.links.of_node.insert(STANDBY, SlowLink { handshake_ms: 3_500, ..FARTHEST });
@@ -41,6 +42,7 @@ fn a_distant_standby_reads_and_writes_after_a_slow_handshake_and_is_not_silent()
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn overlapping_writes_take_one_round_trip_each_although_appends_overtake_each_other() {
     simulate_with_clients(17, 0, async |world: &Arc<World>| {
         let link = SlowLink { round_trip_ms: 100, ..SlowLink::default() };
@@ -57,6 +59,7 @@ fn overlapping_writes_take_one_round_trip_each_although_appends_overtake_each_ot
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn overlapping_reads_take_one_round_trip_each_at_every_voter() {
     simulate_with_clients(20, 0, async |world: &Arc<World>| {
         let link = SlowLink { round_trip_ms: 100, ..SlowLink::default() };
@@ -81,6 +84,7 @@ fn overlapping_reads_take_one_round_trip_each_at_every_voter() {
 
 /// The check of the clients' history finds a stale read.
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn overlapping_reads_are_never_stale_although_answers_overtake_each_other() {
     for seed in super::seeds(2) {
         simulate_with_clients(seed, 8, async |world: &Arc<World>| {
@@ -94,6 +98,7 @@ fn overlapping_reads_are_never_stale_although_answers_overtake_each_other() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn the_largest_entry_travels_once_from_a_distant_standby_and_delays_no_other_write() {
     const BYTES: usize = 6 << 20;
     simulate_with_clients(18, 0, async |world: &Arc<World>| {
@@ -119,6 +124,7 @@ fn the_largest_entry_travels_once_from_a_distant_standby_and_delays_no_other_wri
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_standby_that_is_slower_than_the_writes_gets_a_snapshot_instead_of_holding_the_log() {
     simulate_with_clients(19, 0, async |world: &Arc<World>| {
         world

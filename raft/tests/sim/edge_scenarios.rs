@@ -73,6 +73,7 @@ async fn write(world: &World, node: u64) {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn edges_have_the_public_state_at_every_index_through_random_faults() {
     for seed in seeds(by_size(3, 12)) {
         let report = run_in_shape(seed, with_ring_of(seed), Mutant::None, async |world: &Arc<World>| {
@@ -84,6 +85,7 @@ fn edges_have_the_public_state_at_every_index_through_random_faults() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn rows_that_are_left_out_for_an_edge_are_caught() {
     let played =
         run_in_shape(test_support::seed(), TWO_EDGES, Mutant::RowsLeftOut, async |world: &Arc<World>| {
@@ -130,6 +132,7 @@ async fn upgrade(world: &Arc<World>) -> Result<(), String> {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_raise_during_random_faults_leaves_no_private_byte_in_the_files_of_edges() {
     for seed in seeds(by_size(2, 9)) {
         let shape = Shape { is_raised: false, ..with_ring_of(seed) };
@@ -139,6 +142,7 @@ fn a_raise_during_random_faults_leaves_no_private_byte_in_the_files_of_edges() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_failover_or_a_restart_sends_an_edge_no_snapshot() {
     simulate(TWO_EDGES, async |world: &Arc<World>| {
         let before = world.lock().network.snapshot_calls;
@@ -163,6 +167,7 @@ fn a_failover_or_a_restart_sends_an_edge_no_snapshot() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn the_only_voter_waits_for_its_edge_before_it_stops_and_so_sends_no_snapshot() {
     simulate(Shape { voters: &[1], nodes: &[1, 2], ..TWO_EDGES }, async |world: &Arc<World>| {
         let before = world.lock().network.snapshot_calls;
@@ -190,6 +195,7 @@ fn the_only_voter_waits_for_its_edge_before_it_stops_and_so_sends_no_snapshot() 
 
 /// An edge's snapshot is newer than the one that openraft has asked for, and the log between them must be kept.
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn one_snapshot_is_enough_for_a_distant_edge_although_the_log_is_purged_at_once() {
     simulate(Shape { flushes_rarely: true, ..TWO_EDGES }, async |world: &Arc<World>| {
         let leader = world.leader().unwrap();
@@ -220,6 +226,7 @@ fn one_snapshot_is_enough_for_a_distant_edge_although_the_log_is_purged_at_once(
 
 /// An append for an edge waits for its commit. If the next one began to wait only then, its first entry would wait for two.
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn an_edge_has_a_write_within_its_delay_although_commits_are_slow() {
     simulate(TWO_EDGES, async |world: &Arc<World>| {
         let leader = world.leader().unwrap();

@@ -103,6 +103,7 @@ async fn flap(world: &World, links: &[Link], outages_ms: &[u64]) {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_killed_leader_is_replaced_quickly_in_one_election() {
     simulate(1, async |world: &Arc<World>| {
         let mut gaps = Vec::new();
@@ -119,6 +120,7 @@ fn a_killed_leader_is_replaced_quickly_in_one_election() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn distant_voters_do_not_split_the_vote() {
     simulate(2, async |world: &Arc<World>| {
         world.lock().network.delay_ms = 25;
@@ -131,6 +133,7 @@ fn distant_voters_do_not_split_the_vote() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn load_and_delay_cause_no_election_even_with_resets() {
     simulate_with_clients(3, 6, async |world: &Arc<World>| {
         let (leader, _) = roles(world);
@@ -150,6 +153,7 @@ fn load_and_delay_cause_no_election_even_with_resets() {
 
 /// Without clients, every append is a heartbeat.
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_lost_heartbeat_causes_no_election() {
     simulate_with_clients(14, 0, async |world: &Arc<World>| {
         let (leader, followers) = roles(world);
@@ -163,6 +167,7 @@ fn a_lost_heartbeat_causes_no_election() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_leader_that_was_just_elected_changes_the_membership() {
     let played = run_scenario(16, Mutant::None, async |world: &Arc<World>| {
         world.bootstrap().await?;
@@ -180,6 +185,7 @@ fn a_leader_that_was_just_elected_changes_the_membership() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_stalled_leader_stays_although_its_connections_close() {
     simulate(4, async |world: &Arc<World>| {
         let (leader, _) = roles(world);
@@ -197,6 +203,7 @@ fn a_stalled_leader_stays_although_its_connections_close() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_flapping_link_to_one_follower_causes_no_election() {
     simulate(5, async |world: &Arc<World>| {
         let (leader, followers) = roles(world);
@@ -208,6 +215,7 @@ fn a_flapping_link_to_one_follower_causes_no_election() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_firewall_that_rejects_one_direction_causes_no_election() {
     simulate(6, async |world: &Arc<World>| {
         let (leader, [a, b]) = roles(world);
@@ -219,6 +227,7 @@ fn a_firewall_that_rejects_one_direction_causes_no_election() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_leader_that_a_majority_cannot_reach_hands_over_once_another_can_win() {
     simulate(13, async |world: &Arc<World>| {
         let (leader, [a, b]) = roles(world);
@@ -230,6 +239,7 @@ fn a_leader_that_a_majority_cannot_reach_hands_over_once_another_can_win() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_leader_that_one_voter_cannot_reach_hands_over_to_the_third_after_a_while() {
     simulate_with_clients(13, 1, async |world: &Arc<World>| {
         let (leader, [cut_off, third]) = roles(world);
@@ -242,6 +252,7 @@ fn a_leader_that_one_voter_cannot_reach_hands_over_to_the_third_after_a_while() 
 
 /// The first outage is shorter than a heartbeat interval. The others look like a kill, but the link is known to flap.
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_leader_behind_a_flapping_link_stays_until_the_election_timeout() {
     simulate(7, async |world: &Arc<World>| {
         let links = world.shape.links_of(roles(world).0);
@@ -254,6 +265,7 @@ fn a_leader_behind_a_flapping_link_stays_until_the_election_timeout() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_network_that_flaps_everywhere_causes_no_election() {
     simulate(8, async |world: &Arc<World>| {
         let links: Vec<Link> = NODES.into_iter().flat_map(|id| world.shape.links_of(id)).collect();
@@ -263,6 +275,7 @@ fn a_network_that_flaps_everywhere_causes_no_election() {
 
 /// `doctor` and `can-stop` read this report.
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_flapping_link_is_reported_between_its_outages_until_it_recovers() {
     simulate_with_clients(11, 0, async |world: &Arc<World>| {
         let (_, [one, other]) = roles(world);
@@ -280,6 +293,7 @@ fn a_flapping_link_is_reported_between_its_outages_until_it_recovers() {
 
 /// A firewall that rejects all of the leader's links can't be told from a kill. The leader lives on within its lease.
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_leader_that_is_wrongly_taken_for_gone_serves_no_stale_read() {
     simulate(9, async |world: &Arc<World>| {
         let (leader, [follower, _]) = roles(world);
@@ -300,6 +314,7 @@ fn a_leader_that_is_wrongly_taken_for_gone_serves_no_stale_read() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn planned_restarts_cause_only_the_handover() {
     simulate(10, async |world: &Arc<World>| {
         let restart = async |id| {
@@ -321,6 +336,7 @@ fn planned_restarts_cause_only_the_handover() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_voter_with_a_wrong_clock_does_not_stand() {
     simulate(12, async |world: &Arc<World>| {
         let (leader, [other, wrong]) = roles(world);

@@ -49,6 +49,7 @@ fn light(core: &[u64], length_ms: u64, events: Vec<(u64, Event)>) -> Plan {
 
 /// Each outage resets the count of lost large probes, so the link is never found stuck.
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_leader_whose_flapping_link_also_loses_large_messages_hands_over() {
     simulate(1, async |world: &Arc<World>, leader, [served, starved]| {
         let flapping = Flapping { from_ms: 0, down_ms: 2_500, up_ms: 3_500 };
@@ -61,6 +62,7 @@ fn a_leader_whose_flapping_link_also_loses_large_messages_hands_over() {
 
 /// Each outage starts an election. The leader is back before the slow voter has stored its vote for another.
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_flapping_leader_does_not_keep_winning_with_its_longer_log() {
     simulate(2, async |world: &Arc<World>, leader, [slow, quick]| {
         let flapping = Flapping { from_ms: 5_000, down_ms: 900, up_ms: 4_000 };
@@ -74,6 +76,7 @@ fn a_flapping_leader_does_not_keep_winning_with_its_longer_log() {
 
 /// The outages are too short for the probes to see, but each causes a fast failover.
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn drained_successors_stop_handing_back_to_a_leader_that_is_deposed_again() {
     simulate(3, async |world: &Arc<World>, leader, followers| {
         let flapping = Flapping { from_ms: 2_000, down_ms: 300, up_ms: 7_000 };
@@ -85,6 +88,7 @@ fn drained_successors_stop_handing_back_to_a_leader_that_is_deposed_again() {
 
 /// Only the leader sends entries, so the other voter's link would seem the better one.
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn voters_with_the_same_flapping_link_do_not_take_turns() {
     simulate(4, async |world: &Arc<World>, leader, [healthy, sick]| {
         let links = [(leader, sick), (healthy, sick)];
@@ -98,6 +102,7 @@ fn voters_with_the_same_flapping_link_do_not_take_turns() {
 
 /// The leader commits between the outages, so its writes never stall for long. Either of two rules replaces it.
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_leader_steps_aside_if_no_handover_gets_through() {
     simulate(5, async |world: &Arc<World>, leader, [lossy, cut_off]| {
         let flapping = Flapping { from_ms: 0, down_ms: 600, up_ms: 400 };
@@ -109,6 +114,7 @@ fn a_leader_steps_aside_if_no_handover_gets_through() {
 
 /// Its pre-votes get through. A vote takes a sync, and the connection is gone by then.
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_candidate_whose_links_never_last_for_an_election_lets_the_others_try() {
     simulate(6, async |world: &Arc<World>, leader, followers| {
         let flapping = Flapping { from_ms: 5_000, down_ms: 300, up_ms: 700 };
@@ -120,6 +126,7 @@ fn a_candidate_whose_links_never_last_for_an_election_lets_the_others_try() {
 
 /// The successor's own link to the former leader is sound.
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_drained_successor_does_not_hand_back_between_two_outages() {
     simulate(7, async |world: &Arc<World>, leader, followers| {
         let flapping = Flapping { from_ms: 0, down_ms: 10_000, up_ms: 6_000 };
@@ -131,6 +138,7 @@ fn a_drained_successor_does_not_hand_back_between_two_outages() {
 
 /// Its probes fall into the outages, so it knows no successor. An answered heartbeat ends each stall.
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_leader_whose_links_flap_in_the_rhythm_of_its_probes_is_replaced() {
     let rhythms = [(1_000, 500), (600, 900), (1_200, 300), (500, 250), (2_500, 500), (3_000, 200)];
     for (down_ms, up_ms) in rhythms.into_iter().take(by_size(1, rhythms.len())) {

@@ -166,6 +166,7 @@ fn count_entries(view: &View, counts: &mut BTreeMap<String, u64>) {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn ledger_balances_at_every_index_across_leaders() {
     let target_count: u64 = test_support::by_size(3000, 100_000);
     let ends_with_all_kinds = !test_support::is_full_size();

@@ -258,6 +258,7 @@ fn seeds(default: u64) -> Range<u64> {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn random_faults_lose_nothing_and_nodes_stay_equal() {
     let mut runs = 0;
     let mut commands = 0;
@@ -286,6 +287,7 @@ fn random_faults_lose_nothing_and_nodes_stay_equal() {
 
 /// All machines lose power under load at random moments and restart.
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn power_lost_on_all_nodes_again_and_again_loses_nothing() {
     let cycles: u64 = by_size(12, 200);
     let report = run_scenario(test_support::seed(), Mutant::None, async |world: &Arc<World>| {
@@ -307,6 +309,7 @@ fn power_lost_on_all_nodes_again_and_again_loses_nothing() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn the_same_seed_gives_the_same_run() {
     for seed in by_size(vec![3], vec![3, 1_000_003]) {
         let runs: Vec<_> =
@@ -333,6 +336,7 @@ fn is_caught(mutant: Mutant, reasons: &[&str]) {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn an_acknowledgement_before_the_sync_is_caught() {
     let reasons = [
         "another entry at index",
@@ -351,16 +355,19 @@ fn an_acknowledgement_before_the_sync_is_caught() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn flush_past_the_synced_log_is_caught() {
     is_caught(Mutant::FlushPastLog, &["the state was drained up to"]);
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_forgotten_outcome_is_caught() {
     is_caught(Mutant::OutcomesForgotten, &["was carried out twice", "another has Fingerprint"]);
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_read_of_the_local_view_is_caught() {
     is_caught(Mutant::LocalReads, &["was over before"]);
 }

@@ -73,6 +73,7 @@ async fn write(world: &World) -> Option<Outcome> {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_cluster_that_is_paused_as_a_whole_carries_on_for_five_minutes_an_hour() {
     for shape in [ONE_VOTER, THREE_VOTERS] {
         simulate(shape, async |world: &Arc<World>| {
@@ -94,6 +95,7 @@ fn a_cluster_that_is_paused_as_a_whole_carries_on_for_five_minutes_an_hour() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn voters_that_were_paused_in_turn_lead_without_the_third() {
     simulate(THREE_VOTERS, async |world: &Arc<World>| {
         for id in [1, 2] {
@@ -112,6 +114,7 @@ fn voters_that_were_paused_in_turn_lead_without_the_third() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_silent_or_restarted_voter_is_no_witness() {
     simulate(THREE_VOTERS, async |world: &Arc<World>| {
         world.crash(3);
@@ -140,6 +143,7 @@ fn a_silent_or_restarted_voter_is_no_witness() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_voter_that_refuses_the_question_is_no_witness() {
     simulate(THREE_VOTERS, async |world: &Arc<World>| {
         world.kill(3);
@@ -155,6 +159,7 @@ fn a_voter_that_refuses_the_question_is_no_witness() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn two_voters_that_jump_together_do_not_overrule_the_third() {
     simulate(THREE_VOTERS, async |world: &Arc<World>| {
         set_clocks(world, &[1, 2], 45_000).await;
@@ -168,6 +173,7 @@ fn two_voters_that_jump_together_do_not_overrule_the_third() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn after_a_long_pause_of_all_the_operator_accepts_one_clock() {
     simulate(THREE_VOTERS, async |world: &Arc<World>| {
         pause(world, &NODES, DAY).await;
@@ -181,6 +187,7 @@ fn after_a_long_pause_of_all_the_operator_accepts_one_clock() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn writes_resume_within_the_length_of_a_corrected_step() {
     // Longer than a command may be old.
     const STEP_MS: i64 = 75_000;
@@ -204,6 +211,7 @@ fn writes_resume_within_the_length_of_a_corrected_step() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn no_name_is_released_early_by_more_than_the_accepted_step() {
     const NAMES: [&str; 2] = ["sooner.example", "later.example"];
     simulate(THREE_VOTERS, async |world: &Arc<World>| {

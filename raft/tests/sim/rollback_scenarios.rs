@@ -199,6 +199,7 @@ async fn roll_back(world: &Arc<World>, original: Branch, new: Branch) {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn the_third_voter_keeps_its_log_when_two_are_rolled_back() {
     for (original, new) in all_forks().into_iter().step_by(if is_full_size() { 1 } else { 5 }) {
         simulate(THREE_VOTERS, async |world: &Arc<World>| roll_back(world, original, new).await);
@@ -206,6 +207,7 @@ fn the_third_voter_keeps_its_log_when_two_are_rolled_back() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn an_edge_keeps_its_log_when_the_only_voter_is_rolled_back() {
     for (original, new) in all_forks() {
         for shape in [VOTER_AND_EDGE, VOTER_AND_PUBLIC_EDGE] {
@@ -215,6 +217,7 @@ fn an_edge_keeps_its_log_when_the_only_voter_is_rolled_back() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_node_checks_the_appends_of_a_leader_that_compares_no_logs() {
     for new in [branch(2, 1), branch(2, 20), branch(1, 1)] {
         simulate(VOTER_AND_EDGE, async |world: &Arc<World>| {
@@ -225,6 +228,7 @@ fn a_node_checks_the_appends_of_a_leader_that_compares_no_logs() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_node_that_refuses_the_comparison_of_logs_gets_no_entries() {
     simulate(VOTER_AND_EDGE, async |world: &Arc<World>| {
         write(world).await;
@@ -244,6 +248,7 @@ fn a_node_that_refuses_the_comparison_of_logs_gets_no_entries() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn an_edge_refuses_a_cloned_voter_and_follows_the_original() {
     for cloned in [branch(3, 0), branch(3, 20), branch(3, PURGING), branch(1, 20)] {
         println!("{cloned:?}");

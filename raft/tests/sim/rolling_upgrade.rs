@@ -140,6 +140,7 @@ fn assert_upgrades(seed: u64) {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn nodes_of_two_releases_stay_equal_and_the_level_rises_only_for_all() {
     for seed in super::seeds(test_support::by_size(1, 3)) {
         assert_upgrades(seed);
@@ -147,6 +148,7 @@ fn nodes_of_two_releases_stay_equal_and_the_level_rises_only_for_all() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_raise_of_the_level_that_gets_no_answer_is_repeated() {
     assert_upgrades(70_003);
 }

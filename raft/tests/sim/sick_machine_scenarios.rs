@@ -76,16 +76,19 @@ fn assert_transfer_works(seed: u64, sync_ms: u64) {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn leadership_is_transferred_although_every_sync_takes_200_ms() {
     assert_transfer_works(1, 200);
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn leadership_is_transferred_although_every_sync_takes_a_second() {
     assert_transfer_works(2, 1_000);
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_successor_with_a_slower_disk_than_the_leaders_takes_over() {
     simulate(18, async |world: &Arc<World>, leader, [next, other]| {
         let mut events =
@@ -97,6 +100,7 @@ fn a_successor_with_a_slower_disk_than_the_leaders_takes_over() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_drained_leader_on_slow_disks_hands_over_only_once() {
     simulate(19, async |world: &Arc<World>, leader, _| {
         let mut events = all_sync_in(1_000);
@@ -106,6 +110,7 @@ fn a_drained_leader_on_slow_disks_hands_over_only_once() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn writes_go_on_although_each_sync_outlasts_the_usual_deadline_of_an_append() {
     simulate(20, async |world: &Arc<World>, _, _| {
         play(world, &healthy(&VOTERS, all_sync_in(2_500))).await;
@@ -113,6 +118,7 @@ fn writes_go_on_although_each_sync_outlasts_the_usual_deadline_of_an_append() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_killed_leader_is_replaced_although_a_slow_follower_lacks_an_entry() {
     for sync_ms in [200, 1_000] {
         simulate(3, async |world: &Arc<World>, leader, [fast, slow]| {
@@ -128,6 +134,7 @@ fn a_killed_leader_is_replaced_although_a_slow_follower_lacks_an_entry() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_leader_whose_large_messages_vanish_is_replaced() {
     simulate(4, async |world: &Arc<World>, leader, followers| {
         play(world, &healthy(&followers, vec![loses_large(leader), large_write(leader)])).await;
@@ -136,6 +143,7 @@ fn a_leader_whose_large_messages_vanish_is_replaced() {
 
 /// The large probes arrive, so no link is stuck.
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_leader_whose_entries_trickle_is_replaced() {
     simulate(11, async |world: &Arc<World>, leader, followers| {
         let thin = Fault::Thin(followers.map(|to| ((leader, to), 20_000)).into());
@@ -147,6 +155,7 @@ fn a_leader_whose_entries_trickle_is_replaced() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_leader_that_gets_no_answers_is_replaced() {
     simulate(12, async |world: &Arc<World>, leader, followers| {
         let cut = Fault::Cut(followers.map(|from| (from, leader)).into());
@@ -157,6 +166,7 @@ fn a_leader_that_gets_no_answers_is_replaced() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_leader_whose_applies_hang_is_replaced() {
     simulate(13, async |world: &Arc<World>, leader, followers| {
         play(world, &healthy(&followers, vec![(0, Event::Fault(leader, Fault::HungApplies))])).await;
@@ -165,6 +175,7 @@ fn a_leader_whose_applies_hang_is_replaced() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_leader_whose_flush_hangs_is_replaced() {
     simulate(14, async |world: &Arc<World>, leader, followers| {
         let plan = healthy(&followers, vec![(0, Event::Fault(leader, Fault::HungFlush))]);
@@ -175,6 +186,7 @@ fn a_leader_whose_flush_hangs_is_replaced() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_leader_that_stepped_aside_in_vain_resumes_but_is_unfit() {
     simulate(15, async |world: &Arc<World>, leader, _| {
         let links = VOTERS.into_iter().flat_map(|id| world.shape.links_of(id));
@@ -194,6 +206,7 @@ fn a_leader_that_stepped_aside_in_vain_resumes_but_is_unfit() {
 
 /// The outage erases the reports, from which the leader knows how long an election takes.
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_leader_that_steps_aside_during_an_outage_still_allows_for_slow_disks() {
     simulate(15, async |world: &Arc<World>, leader, followers| {
         let events = followers.map(|id| (0, Event::Fault(id, Fault::SlowSyncs { ms: 1_000 })));
@@ -218,6 +231,7 @@ fn a_leader_that_steps_aside_during_an_outage_still_allows_for_slow_disks() {
 
 /// Of two voters with the same log, a fast failover would choose the one with the higher number.
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_killed_leader_is_followed_by_the_voter_with_the_quick_disk() {
     simulate(16, async |world: &Arc<World>, leader, [quick, slow]| {
         let events = vec![(0, Event::Fault(slow, Fault::SlowSyncs { ms: 200 }))];
@@ -231,6 +245,7 @@ fn a_killed_leader_is_followed_by_the_voter_with_the_quick_disk() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn leadership_is_not_transferred_to_a_voter_that_gets_no_entries() {
     simulate(17, async |world: &Arc<World>, leader, [behind, other]| {
         let events =
@@ -244,6 +259,7 @@ fn leadership_is_not_transferred_to_a_voter_that_gets_no_entries() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_leader_whose_log_hangs_does_not_stop_writes() {
     simulate(5, async |world: &Arc<World>, leader, followers| {
         play(world, &healthy(&followers, vec![(0, Event::Fault(leader, Fault::HungLog))])).await;
@@ -251,6 +267,7 @@ fn a_leader_whose_log_hangs_does_not_stop_writes() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_drained_leader_passes_over_a_voter_that_cannot_open_connections() {
     for blocked_one in 0..2 {
         simulate(6, async |world: &Arc<World>, leader, followers| {
@@ -265,6 +282,7 @@ fn a_drained_leader_passes_over_a_voter_that_cannot_open_connections() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn the_largest_entry_on_10_mbit_causes_no_election() {
     simulate(7, async |world: &Arc<World>, leader, [follower, _]| {
         let link = SlowLink { round_trip_ms: 10, handshake_ms: 20, bytes_per_s: Some(1_250_000) };
@@ -279,6 +297,7 @@ fn the_largest_entry_on_10_mbit_causes_no_election() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn syncs_of_two_seconds_on_all_voters_cause_no_election() {
     simulate(8, async |world: &Arc<World>, _, _| {
         let findings = play(world, &hopeless(&VOTERS, 60_000, all_sync_in(2_000))).await;
@@ -287,6 +306,7 @@ fn syncs_of_two_seconds_on_all_voters_cause_no_election() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn large_messages_that_vanish_between_all_voters_cause_few_elections() {
     simulate(9, async |world: &Arc<World>, leader, _| {
         let mut events = Vec::from(VOTERS.map(loses_large));
@@ -300,6 +320,7 @@ fn large_messages_that_vanish_between_all_voters_cause_few_elections() {
 
 /// Only the leader has the longest log, so nobody else could win.
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_stuck_leader_stays_while_another_voter_is_dead() {
     simulate(10, async |world: &Arc<World>, leader, [alive, dead]| {
         let death = (0, Event::Fault(dead, Fault::Dead(Ending::PowerLoss)));

@@ -335,8 +335,11 @@ struct Candidate {
 
 /// Writes the file of this version from what the other tests left: as few histories as show everything.
 #[test]
-#[ignore = "run by tests/scripts/record-release"]
-fn keep() {
+#[ignore = "on request: see docs/how-to/testing.md"]
+fn on_request_keep() {
+    if !test_support::is_recording_release() {
+        return;
+    }
     let from = PathBuf::from(std::env::var_os(KEEP).expect("run tests/scripts/record-release"));
     let mut kept = ReleaseData::default();
     let mut all = Vec::new();

@@ -41,7 +41,9 @@ pub const NEXT_RELEASE: &str = "examples/next_release";
 pub fn program(name: &str) -> PathBuf {
     let exe = env::current_exe().expect("the test's own path");
     let found = exe.ancestors().skip(1).map(|dir| dir.join(name)).find(|path| path.is_file());
-    found.unwrap_or_else(|| panic!("{name} is not built: use tests/run --test system"))
+    found.unwrap_or_else(|| {
+        panic!("{name} is not built: use `cargo test --workspace` or `tests/run --test system`")
+    })
 }
 
 /// The command line that runs one node, with [`THIS_RELEASE`] or [`NEXT_RELEASE`].

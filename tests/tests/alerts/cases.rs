@@ -4,6 +4,7 @@ use crate::alerts::prometheus_harness::Prometheus;
 use tests::{admin_cli::admin, test_cluster::TestCluster};
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_urs_order_that_waits_fires_alerts() {
     let registry = TestCluster::start_with_fixed_clock(1, "2027-03-01T12:00:00Z");
     let Some(prometheus) = Prometheus::watch(&registry) else { return };

@@ -13,6 +13,7 @@ use tests::{
 const SCRAPE_WAIT: Duration = Duration::from_millis(1200);
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn voter_faults_fire_alerts() {
     let mut registry = TestCluster::start(3, 0);
     let Some(prometheus) = Prometheus::watch(&registry) else { return };
@@ -41,6 +42,7 @@ fn voter_faults_fire_alerts() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn wrong_clock_and_node_losses_fire_alerts() {
     let mut registry = TestCluster::start(3, 0);
     let Some(prometheus) = Prometheus::watch(&registry) else { return };

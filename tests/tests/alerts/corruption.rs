@@ -41,6 +41,7 @@ fn add_expired(state: &mut WriteBatch<'_>, name: &str, hosts: Vec<HostId>) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn internal_error_in_scheduled_task_fires_alert() {
     let mut registry = TestCluster::start(1, 0);
     let Some(prometheus) = Prometheus::watch(&registry) else { return };
@@ -53,6 +54,7 @@ fn internal_error_in_scheduled_task_fires_alert() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_missing_name_server_stops_no_voter_when_its_domain_expires() {
     let mut registry = TestCluster::start(3, 0);
     assert_eq!(registry.equal_members(1).0, 3);

@@ -38,6 +38,7 @@ fn generate_traffic(registry: &TestCluster, round: u32) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_healthy_cluster_causes_no_alert_and_fills_the_dashboard() {
     if !are_installed(&["knotd", "kdig"]) {
         return;

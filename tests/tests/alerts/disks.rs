@@ -14,6 +14,7 @@ int fsync(int file) { usleep(400000); return syscall(SYS_fsync, file); }
 "#;
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_full_disk_is_noticed_before_and_when_it_happens() {
     let mut registry = TestCluster::start(1, 0);
     let Some(prometheus) = Prometheus::watch(&registry) else { return };
@@ -29,6 +30,7 @@ fn a_full_disk_is_noticed_before_and_when_it_happens() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_slow_disk_and_an_unread_log_are_noticed() {
     let mut registry = TestCluster::start(1, 0);
     let Some(prometheus) = Prometheus::watch(&registry) else { return };

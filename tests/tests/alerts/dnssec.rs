@@ -8,6 +8,7 @@ use crate::dnssec::{
 use tests::{admin_cli::admin, name_servers::are_installed};
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn dnssec_alerts_fire_before_resolvers_fail() {
     if !are_installed(&PROGRAMS) {
         return;

@@ -7,6 +7,7 @@ use crate::{
 use tests::{escrow_agent::EscrowAgent, icann_api_mock::IcannApiMock, test_cluster::TestCluster};
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn duties_at_risk_fire_alerts() {
     let Some(agent) = EscrowAgent::start("future-default") else { return };
     let registry = TestCluster::start(1, 0);

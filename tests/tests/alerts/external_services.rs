@@ -41,6 +41,7 @@ fn short_certificate(dir: &Path) -> [String; 2] {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn external_faults_fire_alerts() {
     let mut registry = TestCluster::start(1, 0);
     let Some(prometheus) = Prometheus::watch(&registry) else { return };
@@ -106,6 +107,7 @@ fn external_faults_fire_alerts() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn overdue_invoice_fires_alert() {
     let registry = TestCluster::start_with_fixed_clock(1, "2027-03-20T12:00:00Z");
     let Some(prometheus) = Prometheus::watch(&registry) else { return };

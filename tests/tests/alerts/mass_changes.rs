@@ -8,6 +8,7 @@ use tests::{
 };
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn an_alarm_fires_an_alert_and_a_finding_until_staff_close_it() {
     let registry = TestCluster::demo_with_incident();
     assert_has(&admin(&registry, "alarm list"), &["northwind", "open", "servers "]);

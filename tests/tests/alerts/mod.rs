@@ -47,6 +47,7 @@ fn values<'a>(rules: &'a str, key: &str) -> Vec<&'a str> {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn every_alert_is_tested_and_names_a_runbook() {
     let rules = prometheus_harness::read("prometheus/alerts.yml");
     let alerts = values(&rules, "alert:");

@@ -4,6 +4,7 @@ use crate::alerts::prometheus_harness::Prometheus;
 use tests::{admin_cli::admin_args, test_cluster::TestCluster};
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn tlds_that_differ_from_the_list_and_a_lost_partition_fire_alerts() {
     let mut registry = TestCluster::start_with_partitions();
     let Some(prometheus) = Prometheus::watch_also(&registry, registry.at(2, 7099)) else { return };

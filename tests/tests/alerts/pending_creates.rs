@@ -4,6 +4,7 @@ use crate::alerts::prometheus_harness::Prometheus;
 use tests::{admin_cli::admin_args, test_cluster::TestCluster};
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_create_near_its_deadline_fires_an_alert() {
     let registry = TestCluster::start(1, 0);
     let Some(prometheus) = Prometheus::watch(&registry) else { return };

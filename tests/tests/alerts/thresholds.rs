@@ -43,6 +43,7 @@ impl Case<'_> {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn one_alert_covers_any_overdue_job() {
     let series = [
         ("namingo_job_overdue{job=\"namingo\",instance=\"a\",name=\"some-later-job\"}", "0x9 1x9 0x9"),
@@ -54,6 +55,7 @@ fn one_alert_covers_any_overdue_job() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_week_without_a_scrub_is_noticed_across_restarts() {
     const WEEK: u32 = 7 * 24 * 60;
     let completed = "namingo_state_scrub_completed_timestamp_seconds{job=\"namingo\"}";
@@ -62,6 +64,7 @@ fn a_week_without_a_scrub_is_noticed_across_restarts() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn old_mail_and_refused_mail_are_noticed() {
     let oldest = "namingo_mail_oldest_seconds{job=\"namingo\"}";
     let enabled = "namingo_mail_enabled{job=\"namingo\"}";
@@ -76,6 +79,7 @@ fn old_mail_and_refused_mail_are_noticed() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_disk_is_slow_only_if_it_stays_slow() {
     let fast = "namingo_log_fsync_seconds_bucket{le=\"0.01\"}";
     let slow = ("namingo_log_fsync_seconds_bucket{le=\"1\"}", "0+60x20");
@@ -90,6 +94,7 @@ fn a_disk_is_slow_only_if_it_stays_slow() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_stalled_disk_or_a_stuck_link_is_noticed_if_it_lasts() {
     let disk = [("namingo_disk_stalled{job=\"namingo\"}", "0 1 0 1x5")];
     Case(&disk, 1).assert_quiet();
@@ -101,6 +106,7 @@ fn a_stalled_disk_or_a_stuck_link_is_noticed_if_it_lasts() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn withheld_metrics_are_noticed() {
     let withheld = [("namingo_metrics_withheld{job=\"namingo\"}", "0 0 1")];
     Case(&withheld, 1).assert_quiet();
@@ -108,6 +114,7 @@ fn withheld_metrics_are_noticed() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_log_conflict_is_noticed_at_once() {
     let conflict = [("namingo_log_conflict{job=\"namingo\"}", "0 0 1")];
     Case(&conflict, 1).assert_quiet();
@@ -115,6 +122,7 @@ fn a_log_conflict_is_noticed_at_once() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn an_overdue_voter_has_its_own_alert_only_while_it_answers() {
     let overdue = ("namingo_voter_overdue_seconds{job=\"namingo\",instance=\"a\",node=\"3\"}", "0+60x5");
     let leader = ("namingo_node_info{job=\"namingo\",instance=\"a\",node=\"1\"}", "1x5");
@@ -124,6 +132,7 @@ fn an_overdue_voter_has_its_own_alert_only_while_it_answers() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn stalled_writes_are_noticed_across_leaders() {
     let first = ("namingo_writes_stalled{job=\"namingo\",instance=\"a\",cause=\"apply\"}", "0 1 0 0");
     let second = ("namingo_writes_stalled{job=\"namingo\",instance=\"b\",cause=\"apply\"}", "0 0 1 0");
@@ -147,6 +156,7 @@ fn borrowed<'a>(series: &'a [(String, &'a str)]) -> Vec<(&'a str, &'a str)> {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn slow_commands_are_noticed_unless_a_budget_delays_them() {
     let commands = |verb: &str, fast, throttled| {
         let mut series =
@@ -164,6 +174,7 @@ fn slow_commands_are_noticed_unless_a_budget_delays_them() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn slow_queries_are_noticed_but_no_long_zone_transfers() {
     let queries =
         |service: &str, fast| latencies("namingo_query_seconds", &format!("service=\"{service}\""), fast);
@@ -173,6 +184,7 @@ fn slow_queries_are_noticed_but_no_long_zone_transfers() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn failing_queries_are_noticed_if_they_last() {
     let found = ("namingo_queries_total{service=\"whois\",answer=\"found\"}", "0+1000x20");
     let errors = "namingo_queries_total{service=\"whois\",answer=\"error\"}";
@@ -183,6 +195,7 @@ fn failing_queries_are_noticed_if_they_last() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn memory_that_runs_out_is_noticed_where_the_system_tells_it() {
     let resident = ("namingo_resident_memory_bytes{job=\"namingo\"}", "950x10");
     let machine = "namingo_machine_memory_bytes{job=\"namingo\"}";

@@ -163,6 +163,7 @@ fn disclose(registry: &TestCluster, name: &str) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_files_of_an_edge_hold_no_personal_datum_and_no_credential() {
     let mut registry = TestCluster::start(3, 1);
     admin_args(
@@ -255,6 +256,7 @@ fn epoch(registry: &TestCluster, number: usize) -> (u64, u64, u64, String) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn rotation_reencrypts_all_and_frees_old_key() {
     let mut registry = TestCluster::start(3, 1);
     let mut session = registry.session(2, "alpha");
@@ -311,6 +313,7 @@ fn rotation_reencrypts_all_and_frees_old_key() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_rotation_waits_for_every_node_that_seals() {
     let mut registry = TestCluster::start(3, 0);
     registry.wait_until("the first epoch", || epoch(&registry, 1).3 == "active");
@@ -339,6 +342,7 @@ fn assert_closed(session: &mut Session) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_suspension_ends_the_sessions_on_every_node() {
     let registry = TestCluster::start(3, 0);
     let mut idle: Vec<Session> = (1..=3).map(|node| registry.session(node, "alpha")).collect();
@@ -370,6 +374,7 @@ fn a_suspension_ends_the_sessions_on_every_node() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_new_certificate_is_shown_after_sighup_while_sessions_go_on() {
     let registry = TestCluster::start(3, 0);
     let mut open = registry.session(2, "alpha");
@@ -404,6 +409,7 @@ fn a_new_certificate_is_shown_after_sighup_while_sessions_go_on() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_certificate_that_is_named_for_the_first_time_is_shown_after_sighup() {
     let registry = TestCluster::start(3, 0);
     let shown = |node| Session::open(registry.at(node, 7700)).certificate();

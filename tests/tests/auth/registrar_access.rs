@@ -30,6 +30,7 @@ fn update(registry: &TestCluster, change: &[&str]) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn certificate_rotates_without_outage_and_old_one_is_refused() {
     let registry = TestCluster::start(3, 0);
     let old = client_certificate(&registry, "old");
@@ -61,6 +62,7 @@ fn certificate_rotates_without_outage_and_old_one_is_refused() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn registrar_connects_only_from_allowed_networks() {
     let registry = TestCluster::start(3, 0);
     let stranger = Ipv4Addr::new(127, 0, 0, 9);
@@ -83,6 +85,7 @@ fn registrar_connects_only_from_allowed_networks() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn an_earlier_login_opens_nothing_that_is_closed_now() {
     let registry = TestCluster::start(3, 0);
     let own = client_certificate(&registry, "own");

@@ -150,6 +150,7 @@ fn assert_forwarded(log: &str, lines: &[Value]) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn each_interface_says_who_did_what_from_where() {
     // Less detail must not turn the security log off.
     let mut registry = TestCluster::start_logging(1, 0, "warn,epp=info");
@@ -214,6 +215,7 @@ fn each_interface_says_who_did_what_from_where() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_journal_of_a_contact_shows_who_saw_it_as_a_registrant() {
     let registry = TestCluster::start(1, 0);
     let today = &admin(&registry, "journal --json")

@@ -21,6 +21,7 @@ fn refuses_certificates_that_cannot_log_in(registry: &TestCluster) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn user_is_added_and_revoked_at_every_node() {
     let registry = TestCluster::start(3, 0);
     let config = registry.data_dir.join("cluster.toml");

@@ -3,6 +3,7 @@
 use std::{fmt::Write, fs, path::Path, process::Command};
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_full_backup_is_old_some_time_after_its_interval() {
     let rules = Path::new(env!("CARGO_MANIFEST_DIR")).join("../packaging/prometheus/alerts.yml");
     let mut text = format!("rule_files: [{}]\nevaluation_interval: 30m\ntests:\n", rules.display());

@@ -6,6 +6,7 @@ use crate::panel::http_client::Client;
 use tests::{admin_cli::admin, test_cluster::TestCluster};
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_top_up_that_a_restore_took_back_is_posted_again() {
     let mut registry = TestCluster::start(1, 0);
     admin(&registry, "billing account alpha EUR");

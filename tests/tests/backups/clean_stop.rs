@@ -47,6 +47,7 @@ fn assert_warns_after(damage: &str, reason: &str) -> (TestCluster, Shell) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_clean_stop_archives_the_last_changes() {
     for voters in [1, 3] {
         assert_keeps_last_changes(voters, |registry| assert!(registry.stop()));
@@ -54,6 +55,7 @@ fn a_clean_stop_archives_the_last_changes() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_leader_without_a_quorum_archives_the_last_changes() {
     assert_keeps_last_changes(3, |registry| {
         let leader = registry.leader();
@@ -66,16 +68,19 @@ fn a_leader_without_a_quorum_archives_the_last_changes() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_gap_in_the_archive_is_logged() {
     assert_warns_after("echo damaged >$(ls backup/*/history/log/* | grep -v '#' | tail -1)", "has a gap");
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn an_unmounted_directory_is_logged() {
     assert_warns_after("mv backup unmounted", "has lost this cluster's earlier files");
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn an_archive_without_a_full_backup_is_reported() {
     let (_registry, shell) = assert_warns_after("rm -r backup/*/history/state", "no full backup yet");
     let output = shell.try_run("namingo-admin backup verify").unwrap_err();
@@ -83,6 +88,7 @@ fn an_archive_without_a_full_backup_is_reported() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_successor_without_a_backup_is_reported() {
     let (mut registry, shell) = start(1);
     assert!(registry.stop());
@@ -137,12 +143,14 @@ fn assert_stops_despite(store: SocketAddr, reason: &str) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_silent_store_is_logged_and_the_node_stops() {
     let (_listener, address) = http_mock::bind();
     assert_stops_despite(address, "timed out after 10s");
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_store_that_stalls_after_its_first_response_is_logged_and_the_node_stops() {
     let (listener, address) = http_mock::bind();
     http_mock::accept(listener, |mut stream| {

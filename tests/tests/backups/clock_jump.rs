@@ -30,6 +30,7 @@ fn wait_for_whole_run(registry: &TestCluster, job: &str) {
 
 /// A single voter can't hand over leadership, so its jobs are sure to run with the wrong clock.
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn clock_jump_on_the_leader_deletes_no_backup() {
     let Some([(preload, library), _, (monotonic, is_real)]) = faketime("+0") else {
         test_support::not_installed("libfaketime");

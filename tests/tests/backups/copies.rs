@@ -153,6 +153,7 @@ fn with_files(command: &str) -> String {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_rolled_back_server_waits_and_each_printed_way_works() {
     with_each_store(|mut server| {
         server.snapshot();
@@ -211,6 +212,7 @@ fn a_rolled_back_server_waits_and_each_printed_way_works() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_clone_with_a_later_date_neither_stops_production_nor_spoils_its_backups() {
     if faketime("+0").is_none() {
         return test_support::not_installed("libfaketime");

@@ -4,6 +4,7 @@ use super::{change, start_archiving};
 use tests::{admin_cli::admin, test_cluster::TestCluster};
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn damaged_node_makes_no_backup_and_a_restore_falls_back() {
     let mut registry = TestCluster::start(1, 0);
     let shell = start_archiving(&mut registry, 1, "backup");

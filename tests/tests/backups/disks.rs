@@ -18,6 +18,7 @@ fn stopped_registry() -> (TestCluster, Shell, String) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_trace_finds_what_is_left_unsynced() {
     if !sync_trace::is_available() {
         return;
@@ -42,6 +43,7 @@ fn the_trace_finds_what_is_left_unsynced() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn export_restore_and_recover_leave_nothing_unsynced() {
     if !sync_trace::is_available() {
         return;
@@ -61,6 +63,7 @@ fn export_restore_and_recover_leave_nothing_unsynced() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_command_on_a_small_disk_ends_and_names_the_folder() {
     if !Command::new("unshare").args(["--mount", "true"]).output().is_ok_and(|it| it.status.success()) {
         println!("SKIPPED: a full disk: this user may not mount a file system");
@@ -100,6 +103,7 @@ fn a_command_on_a_small_disk_ends_and_names_the_folder() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_recovery_from_an_old_disk_repeats_protections_and_skips_archived_invoice_numbers() {
     let mut registry = TestCluster::start(1, 0);
     let shell = start_archiving(&mut registry, 1, "backup");

@@ -12,6 +12,7 @@ const CALLS_IN_A_WEEK: u64 = 100 * 24 * 7;
 const MORE_THREADS_MAX: usize = 16 + 16;
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_hung_mount_takes_a_fixed_number_of_threads_and_stops_only_backups() {
     let mut deployment = Deployment::bootstrap_single_voter();
     deployment.publish();

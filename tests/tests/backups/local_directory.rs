@@ -6,6 +6,7 @@ use std::{fs, path::Path};
 use tests::{admin_cli::admin, epp_session::Session, process::Process, test_cluster::TestCluster};
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn restores_every_change_across_leader_changes() {
     let mut registry = TestCluster::start(3, 0);
     let shell = start_archiving(&mut registry, 3, "backup");
@@ -25,6 +26,7 @@ fn restores_every_change_across_leader_changes() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_backup_whose_key_is_missing_is_not_verified_rather_than_damaged() {
     let mut registry = TestCluster::start(1, 0);
     let shell = start_archiving(&mut registry, 1, "backup");
@@ -62,6 +64,7 @@ pub(super) fn start_0_2_0() -> TestCluster {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn backups_of_0_2_0_are_restored_continued_and_pruned_without_a_gap() {
     let registry = start_0_2_0();
     let shell = Shell::new(&registry, Vec::new());
@@ -107,6 +110,7 @@ fn backups_of_0_2_0_are_restored_continued_and_pruned_without_a_gap() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn restored_copy_writes_no_backup_until_released() {
     let mut registry = TestCluster::start(1, 0);
     let location = registry.data_dir.join("backup");
@@ -169,6 +173,7 @@ fn restored_copy_writes_no_backup_until_released() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_copy_is_released_beside_its_original_only_with_force() {
     let mut registry = TestCluster::start(1, 0);
     let location = registry.data_dir.join("backup");
@@ -192,6 +197,7 @@ fn a_copy_is_released_beside_its_original_only_with_force() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn restored_copy_sends_no_deposit_until_released_and_overwrites_none() {
     let Some(agent) = tests::escrow_agent::EscrowAgent::start("future-default") else { return };
     let mut registry = TestCluster::start(1, 0);

@@ -211,6 +211,7 @@ fn matches(pattern: &str, text: &str) -> bool {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn each_user_of_the_location_copes_with_each_behaviour() {
     // The rows mostly wait.
     let rows =

@@ -28,6 +28,7 @@ fn change_and_restore(registry: &TestCluster, shell: &Shell, name: &str) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_hole_in_the_archived_log_fails_doctor_and_starts_a_backup() {
     let (registry, shell) = start();
     // After its first run, the job reads the log only every five minutes.
@@ -50,6 +51,7 @@ fn a_hole_in_the_archived_log_fails_doctor_and_starts_a_backup() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_late_mount_is_reported_and_leaves_no_hole() {
     let (mut registry, shell) = start();
     registry.speedup = "late-mount=30";
@@ -80,6 +82,7 @@ fn a_late_mount_is_reported_and_leaves_no_hole() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn verify_fails_while_the_archive_lacks_the_last_writes() {
     let mut registry = TestCluster::start_with_fixed_clock(1, "2026-03-01T12:00:00Z");
     configure(&mut registry, "backup");

@@ -38,6 +38,7 @@ fn manifest_reads(requests: &[String]) -> usize {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_check_reads_only_changed_manifests_and_misses_deleted_backups() {
     let (mut deployment, bucket) = with_backups(Deployment::bootstrap_single_voter(), by_size(5, 366), "");
     let environment = bucket.environment();
@@ -85,9 +86,10 @@ fn a_check_reads_only_changed_manifests_and_misses_deleted_backups() {
     assert!(findings.starts_with("ok backup:"), "{findings}");
 }
 
+/// CI runs `a_check_reads_only_changed_manifests_and_misses_deleted_backups` instead.
 #[test]
-#[ignore = "full size"]
-fn three_idle_voters_send_few_requests() {
+#[ignore = "full size: run with tests/run --full-size"]
+fn full_size_three_idle_voters_send_few_requests() {
     // The checks run every 15 s instead of every five minutes.
     const PERIOD: Duration = Duration::from_secs(15);
     const PERIODS: u32 = 6;

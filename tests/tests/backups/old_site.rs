@@ -45,6 +45,7 @@ fn replace(deployment: &mut Deployment) -> (String, u64) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_replaced_cluster_waits_and_two_that_write_need_a_choice() {
     let mut deployment = Deployment::bootstrap();
     let (successor, _) = replace(&mut deployment);

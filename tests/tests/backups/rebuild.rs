@@ -44,6 +44,7 @@ fn assert_rebuilds(registry: &mut TestCluster, source: &str, labels: &[&str]) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_single_voter_gets_every_name_back_before_and_after_a_purge() {
     let mut registry = TestCluster::start(1, 0);
     let state_file = registry.data_dir.join("node-1/main").join(STATE_FILE);
@@ -86,6 +87,7 @@ fn a_single_voter_gets_every_name_back_before_and_after_a_purge() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_single_voter_serves_on_if_its_digest_misses_the_rows_again_after_a_rebuild() {
     let mut registry = TestCluster::start(1, 0);
     change(&registry, 1, "quartz");

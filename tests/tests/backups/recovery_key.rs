@@ -21,6 +21,7 @@ fn saved_keys(deployment: &mut Deployment, epoch: u32) -> Vec<PathBuf> {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_file_of_the_first_day_restores_and_imports_a_later_key() {
     let mut deployment = Deployment::bootstrap_single_voter();
     deployment.run("cp recovery.keys data/cluster");
@@ -59,6 +60,7 @@ fn the_file_of_the_first_day_restores_and_imports_a_later_key() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_rotation_needs_the_location_and_going_back_keeps_a_stolen_key_out() {
     let mut deployment = Deployment::bootstrap_single_voter();
     deployment.run(&format!("{ADMIN} backup create && mv data/backup data/unmounted"));
@@ -94,6 +96,7 @@ fn a_rotation_needs_the_location_and_going_back_keeps_a_stolen_key_out() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn going_back_before_an_earlier_restore_repeats_the_protections_of_its_cluster() {
     let mut deployment = Deployment::bootstrap_single_voter();
     deployment.run(&format!("{ADMIN} user add ada --role administrator && {ADMIN} backup create"));
@@ -119,6 +122,7 @@ fn going_back_before_an_earlier_restore_repeats_the_protections_of_its_cluster()
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn going_back_less_far_than_an_earlier_restore_repeats_the_protections_of_its_cluster() {
     let mut deployment = Deployment::bootstrap_single_voter();
     deployment.run(&format!("{ADMIN} user add ada --role administrator && {ADMIN} backup create"));

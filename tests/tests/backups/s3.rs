@@ -49,6 +49,7 @@ fn start(registry: &mut TestCluster, proxy: &FaultProxy) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn recovers_from_each_s3_fault() {
     let mut registry = TestCluster::start(1, 0);
     let Some(bucket) = S3Mock::open(7999 + registry.ports.offset) else { return };

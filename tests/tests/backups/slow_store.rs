@@ -48,9 +48,10 @@ fn forward(mut client: TcpStream, port: u16) -> io::Result<()> {
     }
 }
 
+/// CI runs `a_slow_location_is_waited_for_but_a_silent_one_is_not` instead.
 #[test]
-#[ignore = "full size"]
-fn a_write_inside_the_last_legacy_file_is_found_in_a_slow_bucket() {
+#[ignore = "full size: run with tests/run --full-size"]
+fn full_size_a_write_inside_the_last_legacy_file_is_found_in_a_slow_bucket() {
     let mut registry = super::local_directory::start_0_2_0();
     let Some(bucket) = S3Mock::open(7999 + registry.ports.offset) else { return };
     let shell = super::Shell::new(&registry, Vec::new());

@@ -32,6 +32,7 @@ fn create(deployment: &mut Deployment, label: &str) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_single_voter_asks_after_a_gap_and_a_restore_leads_back() {
     if faketime("+0").is_none() {
         test_support::not_installed("libfaketime");

@@ -107,6 +107,7 @@ pub(super) fn restore(registry: &TestCluster, shell: &Shell, dir: &str, options:
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn no_identifier_has_two_meanings_after_restores_in_a_row() {
     let mut registry = TestCluster::start(1, 0);
     let location = registry.data_dir.join("backup");

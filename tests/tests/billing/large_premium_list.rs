@@ -9,6 +9,7 @@ use tests::{
 const LABELS: usize = 20_500;
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_long_list_is_planned_approved_written_after_a_crash_and_exported() {
     let mut registry = TestCluster::start(1, 0);
     let dir = registry.data_dir.clone();

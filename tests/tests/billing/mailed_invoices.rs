@@ -24,6 +24,7 @@ fn mail_with(registry: &TestCluster, server: &MailServer, text: &str) -> String 
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn an_invoice_is_mailed_and_paid_by_its_reference() {
     let mut registry = TestCluster::start_with_fixed_clock(1, START);
     registry.speedup = "mail=10";

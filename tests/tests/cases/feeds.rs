@@ -54,6 +54,7 @@ fn with_feeds(sections: &[String], speedup: &'static str) -> TestCluster {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_long_feed_opens_one_case_in_bounded_memory() {
     let lines: usize = test_support::by_size(5_000, 1_000_000);
     let requests = Arc::new(AtomicUsize::new(0));
@@ -98,6 +99,7 @@ fn a_long_feed_opens_one_case_in_bounded_memory() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn broken_and_silent_feeds_only_raise_their_alerts() {
     let feeds = [
         serve("cut", |out| out.write_all(b"HTTP/1.1 200 OK\r\nContent-Length: 999\r\n\r\nexample.test\n")),

@@ -43,6 +43,7 @@ fn wait_for_mails(registry: &TestCluster, server: &MailServer, to: &str, text: &
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_registrant_notices_a_hijack_and_staff_take_it_back() {
     let mut registry = TestCluster::start(1, 0);
     let Some(server) = MailServer::serve(&mut registry) else { return };

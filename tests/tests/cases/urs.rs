@@ -89,6 +89,7 @@ pub(super) fn confirm(registry: &TestCluster, server: &MailServer, n: usize) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn urs_and_registry_lock_over_epp() {
     let mut registry = TestCluster::start_with_fixed_clock(1, "2027-03-01T12:00:00Z");
     let Some(server) = MailServer::serve(&mut registry) else { return };

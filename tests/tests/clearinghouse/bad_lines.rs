@@ -73,6 +73,7 @@ fn assert_pauses(logs: &[Log]) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn with_a_bad_line_every_hour_each_sound_name_is_accepted_within_five_hours() {
     let registry = start(1);
     open(&registry);

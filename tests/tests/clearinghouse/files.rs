@@ -15,6 +15,7 @@ use tmch::{
 };
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_published_files_are_read_and_verified() {
     let Some(folder) = test_support::shared("data/tmch") else { return };
     let read = |name: &str| fs::read(folder.join(name)).unwrap();
@@ -38,6 +39,7 @@ fn the_published_files_are_read_and_verified() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_damaged_list_is_refused_with_its_line() {
     let good = fs::read_to_string(super::sample("dnl.csv")).unwrap();
     let parse = |text: &str| parse_list(Dnl, text.as_bytes()).map_err(|error| error.line);
@@ -53,6 +55,7 @@ fn a_damaged_list_is_refused_with_its_line() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_log_counts_only_for_the_file_that_was_sent() {
     let created = Timestamp::parse("2027-03-01T00:00:00.123Z").unwrap();
     let file = LordnFile {

@@ -28,6 +28,7 @@ fn is_at_risk(registry: &TestCluster, kind: &str) -> bool {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_leader_fetches_lists_and_reports_allocations() {
     let Some(gnupg) = EscrowAgent::start("future-default") else { return };
     let registry = start(1);

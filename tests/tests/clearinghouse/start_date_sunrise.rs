@@ -27,6 +27,7 @@ phases = [
 "#;
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_mark_sent_over_http_costs_the_checked_fee_and_is_reported() {
     let registry = start(1);
     apply_policy(&registry, &write(&registry, "brand.toml", POLICY));

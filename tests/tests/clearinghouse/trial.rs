@@ -8,6 +8,7 @@ use tests::{
 };
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_launch_can_be_tried_as_its_page_says() {
     let docs = tests::package_dir().join("../docs");
     let page = fs::read_to_string(docs.join("how-to/launch.md")).unwrap();

@@ -7,6 +7,7 @@ use tests::{
 };
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn das_answers_one_digit_and_closes_if_configured() {
     let registry = TestCluster::start(1, 0);
     for command in [["tld", "reserve", "example", "nic"], ["tld", "block", "example", "bad"]] {

@@ -86,6 +86,7 @@ fn query(from: u8, at: SocketAddr, sent: &str) -> std::io::Result<String> {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn proxy_protocol_counts_real_client_and_queries_survive_quorum_loss() {
     let Some(haproxy) = tool("haproxy") else { return };
     let mut registry = TestCluster::start(3, 0);

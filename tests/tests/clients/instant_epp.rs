@@ -59,6 +59,7 @@ async fn info(client: &mut EppClient<Node>) -> InfoData {
 }
 
 #[tokio::test]
+#[ignore = "system test: run with tests/run --all"]
 async fn instant_epp_runs_domain_lifecycle() {
     let registry = registry("example");
     let mut alpha = session(&registry, 1, "alpha", &[]).await;

@@ -149,6 +149,7 @@ pub fn perl() -> Option<PathBuf> {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn net_epp_runs_domain_lifecycle() {
     let Some(perl) = perl() else { return };
     run_lifecycle("netepp", |port, authority| {
@@ -160,6 +161,7 @@ fn net_epp_runs_domain_lifecycle() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn pyepp_runs_domain_lifecycle() {
     let Some(python) = python("pyepp") else { return };
     run_lifecycle("pyepp", |port, authority| {
@@ -171,6 +173,7 @@ fn pyepp_runs_domain_lifecycle() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn epptools_runs_domain_lifecycle() {
     let Some(python) = python("epptools") else { return };
     run_lifecycle("epptools", |port, authority| {
@@ -182,6 +185,7 @@ fn epptools_runs_domain_lifecycle() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_client_that_trusts_another_authority_does_not_connect() {
     let Some(python) = python("epptools") else { return };
     let registry = TestCluster::start(1, 0);
@@ -227,6 +231,7 @@ fn greeting(openssl: &Path, registry: &TestCluster, version: &str) -> String {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn openssl_gets_the_greeting_over_tls_1_2_and_1_3_only() {
     let Some(openssl) = tool("openssl") else { return };
     let registry = TestCluster::start(1, 0);

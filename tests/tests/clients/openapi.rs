@@ -10,6 +10,7 @@ const DOCUMENT: &str = "../docs/reference/openapi.json";
 const SUCCESSES_MIN: usize = 60;
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn validator_accepts_the_document() {
     let Some(python) = python("openapi_spec_validator") else { return };
     output(
@@ -18,6 +19,7 @@ fn validator_accepts_the_document() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn generated_requests_get_documented_responses() {
     let Some(python) = python("schemathesis") else { return };
     let registry = TestCluster::demo(1);

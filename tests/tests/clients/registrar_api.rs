@@ -23,6 +23,7 @@ fn script(python: &Path, name: &str, registry: &TestCluster) -> Command {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_tutorial_works_as_printed() {
     let has_tools = ["curl", "jq", "whois"].iter().all(|name| tool(name).is_some());
     let Some(python) = python("standardwebhooks").filter(|_| has_tools) else { return };
@@ -32,6 +33,7 @@ fn the_tutorial_works_as_printed() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_generated_client_registers_renews_and_transfers() {
     let Some(python) = python("openapi_python_client") else { return };
     let registry = TestCluster::start_with_fixed_clock(1, "2027-03-01T12:00:00Z");
@@ -46,19 +48,23 @@ fn run_openapi_generator(language: &str, programs: &[&str]) {
     output(script(&python, "with_openapi_generator.py", &registry).arg(language));
 }
 
+/// CI runs `a_generated_client_registers_renews_and_transfers` and
+/// `a_patch_has_nothing_that_a_client_would_send_unasked` instead.
 #[test]
-#[ignore = "full size"]
-fn a_generated_java_client_loses_nothing() {
+#[ignore = "full size: run with tests/run --full-size"]
+fn full_size_a_generated_java_client_loses_nothing() {
     run_openapi_generator("java", &["javac"]);
 }
 
+/// The Java client has the same cases.
 #[test]
-#[ignore = "the Java client has the same cases; see docs/how-to/testing.md"]
-fn a_generated_typescript_client_loses_nothing() {
+#[ignore = "on request: see docs/how-to/testing.md"]
+fn on_request_a_generated_typescript_client_loses_nothing() {
     run_openapi_generator("typescript", &["tsc", "node"]);
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn schemathesis_gets_only_documented_responses() {
     let Some(python) = python("schemathesis, httpx") else { return };
     let registry = TestCluster::start_with_fixed_clock(1, "2027-03-01T12:00:00Z");
@@ -67,6 +73,7 @@ fn schemathesis_gets_only_documented_responses() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn webhooks_flow_again_after_an_outage_of_the_receiver() {
     let Some(python) = python("standardwebhooks") else { return };
     let mut registry = TestCluster::start(1, 0);
@@ -78,6 +85,7 @@ fn webhooks_flow_again_after_an_outage_of_the_receiver() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn standardwebhooks_verifies_deliveries_also_after_the_leader_is_killed() {
     let Some(python) = python("standardwebhooks") else { return };
     let mut registry = TestCluster::start(3, 0);
@@ -103,6 +111,7 @@ fn standardwebhooks_verifies_deliveries_also_after_the_leader_is_killed() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_token_of_staff_waits_for_approval_and_can_be_revoked_with_its_maker() {
     let registry = TestCluster::start(1, 0);
     let create = ["registrar", "api-token", "create", "alpha", "--name", "storefront"];
@@ -119,6 +128,7 @@ fn a_token_of_staff_waits_for_approval_and_can_be_revoked_with_its_maker() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_signature_has_the_known_value() {
     let secret = std::array::from_fn(|index| u8::try_from(index).unwrap());
     let header = operations::signature_header(&[secret], "evt_7_0_1", 1_803_902_400, "{}");
@@ -127,6 +137,7 @@ fn a_signature_has_the_known_value() {
 
 /// Only texts are judged here. Nothing is resolved or called.
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn by_default_a_webhook_needs_https_and_a_global_address() {
     use operations::{WebhookTarget, WebhookUrlError::*, WebhooksConfig};
     for (url, expected) in [
@@ -145,6 +156,7 @@ fn by_default_a_webhook_needs_https_and_a_global_address() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_manual_lists_every_type_of_event() {
     let page = std::fs::read_to_string(beside("../docs/how-to/webhooks.md")).unwrap();
     for (object, action) in registry::webhook::event::TYPES.iter().map(|word| word.split_once('.').unwrap()) {

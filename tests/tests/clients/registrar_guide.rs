@@ -3,6 +3,7 @@
 use tests::{epp_session::Session, test_cluster::TestCluster};
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn server_responds_as_the_registrar_guide_shows() {
     let registry = TestCluster::start_with_fixed_clock(1, "2027-03-01T12:00:00Z");
     let mut session = Session::open(registry.at(1, 7700));

@@ -128,6 +128,7 @@ fn assert_public(registry: &TestCluster, in_whois: &str, in_rdap: &str) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_shop_module_manages_a_domain_before_and_after_its_transfer() {
     let registry = TestCluster::start(1, 0);
     let [alpha, beta] = ["alpha", "beta"].map(|registrar| Shop { registry: &registry, registrar });

@@ -145,6 +145,7 @@ impl Machines {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn nodes_of_every_role_and_a_replacement_join() {
     let machines = Machines::new();
     machines.write_certificate("tls", "epp.nic.xx");
@@ -288,6 +289,7 @@ fn an_edge_with_https_is_added(machines: &Machines) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn one_server_starts_with_one_command_and_grows_by_invitations() {
     let machines = Machines::new();
     let [first, second, third] = [1, 2, 3].map(|machine| machines.ip(machine));
@@ -384,6 +386,7 @@ fn a_machine_gets_no_second_number(machines: &Machines, outdated: &str) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn init_takes_a_host_name() {
     let machines = Machines::new();
     machines.run(
@@ -408,6 +411,7 @@ fn init_takes_a_host_name() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_token_is_for_one_node_role_and_authority_and_works_once_until_it_expires() {
     let machines = Machines::new();
     machines.init("");
@@ -449,6 +453,7 @@ fn a_token_is_for_one_node_role_and_authority_and_works_once_until_it_expires() 
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_join_fails_until_the_node_can_start() {
     let machines = Machines::new();
     machines.init("--certificate ../tls.crt --certificate-key ../tls.key");
@@ -465,6 +470,7 @@ fn a_join_fails_until_the_node_can_start() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn init_refuses_bad_options_and_writes_nothing() {
     let machines = Machines::new();
     let init = "admin init --tld .XX --service-domain nic.xx";
@@ -500,6 +506,7 @@ fn init_refuses_bad_options_and_writes_nothing() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn init_asks_at_a_terminal() {
     let machines = Machines::new();
     let line = format!("{} init", config::command_hint::quote(program("namingo-admin")));
@@ -527,6 +534,7 @@ fn init_asks_at_a_terminal() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn small_machines_get_a_memory_limit_and_a_node_that_does_not_fit_says_so() {
     let machines = Machines::new();
     let write = |path: &str, text: &str| {
@@ -572,6 +580,7 @@ fn small_machines_get_a_memory_limit_and_a_node_that_does_not_fit_says_so() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn init_and_join_leave_nothing_unsynced() {
     if !sync_trace::is_available() {
         return;

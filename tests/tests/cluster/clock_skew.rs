@@ -16,6 +16,7 @@ fn now() -> String {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn node_a_year_ahead_is_not_ready_and_does_not_lead() {
     let Some(ahead) = faketime("+365d") else {
         test_support::not_installed("libfaketime");
@@ -71,6 +72,7 @@ fn node_a_year_ahead_is_not_ready_and_does_not_lead() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn clock_accept_fails_while_the_clock_is_behind_the_state() {
     let Some(ahead) = faketime("+1h") else {
         test_support::not_installed("libfaketime");

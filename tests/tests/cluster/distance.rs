@@ -37,6 +37,7 @@ fn catch_up(cluster: &mut WanCluster, nodes: &[u64], name: &str, mib: usize) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn each_role_joins_catches_up_gets_a_snapshot_and_follows_a_failover() {
     let mut joining = vec![("voter", VOTER)];
     joining.extend(by_size(vec![], vec![("standby", FAR), ("edge", FAR)]));
@@ -88,6 +89,7 @@ fn each_role_joins_catches_up_gets_a_snapshot_and_follows_a_failover() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn an_edge_catches_up_although_packets_are_lost() {
     let Some(mut cluster) = start(&[Link::NEAR; 2], &["voter", "edge"]) else { return };
     let mib = by_size(1, 3);
@@ -98,6 +100,7 @@ fn an_edge_catches_up_although_packets_are_lost() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_large_entry_is_submitted_at_a_distant_standby() {
     let Some(mut cluster) = start(&[Link::NEAR; 2], &["voter", "standby"]) else { return };
     // The connections are open already, so the nodes must notice that the route has become longer.
@@ -115,6 +118,7 @@ fn a_large_entry_is_submitted_at_a_distant_standby() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn doctor_names_the_voters_that_are_too_far_apart() {
     let Some(mut cluster) = start(&[Link::NEAR, Link::away(80), Link::away(160)], &["voter"; 3]) else {
         return;

@@ -28,6 +28,7 @@ fn start() -> TestCluster {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_standby_that_is_cut_off_or_paused_stops_checking_locally() {
     let registry = start();
     let mut at_standby = registry.session(STANDBY, "alpha");

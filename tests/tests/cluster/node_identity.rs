@@ -113,6 +113,7 @@ impl Server {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_run_that_finds_no_node_is_a_usage_error_unless_one_is_named() {
     let server = Server::new();
     fs::remove_dir_all(server.path("var/lib/namingo/node-1")).unwrap();
@@ -124,6 +125,7 @@ fn a_run_that_finds_no_node_is_a_usage_error_unless_one_is_named() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn check_names_the_file_of_the_service() {
     let server = Server::new();
     server.write(INSTALLED, &server.read(INSTALLED).replace("[backup]", "[backup]\nkeep_days = oops"));
@@ -135,6 +137,7 @@ fn check_names_the_file_of_the_service() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn after_a_restore_the_keys_of_the_running_registry_are_exported_or_none() {
     let server = Server::new();
     server.run("admin keys export early.keys", 0);
@@ -175,6 +178,7 @@ fn after_a_restore_the_keys_of_the_running_registry_are_exported_or_none() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn after_growth_any_leader_notifies_and_the_first_node_repairs_itself() {
     let server = Server::new();
     // Here all nodes share a data directory.

@@ -27,6 +27,7 @@ fn refusal(registry: &TestCluster, node: u64) -> String {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_voter_that_lost_its_disk_is_replaced_by_two_commands() {
     let mut registry = TestCluster::start(3, 0);
     let names = names();
@@ -130,6 +131,7 @@ fn restart_with_new_certificate(registry: &mut TestCluster, node: u64) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn stolen_key_is_refused_after_rekey_or_removal() {
     let mut registry = TestCluster::start(3, 1);
     let edge = 4;

@@ -210,6 +210,7 @@ impl Pair {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "system test: run with tests/run --all"]
 async fn dead_connection_is_replaced_for_next_call() {
     let pair = Pair::new().await;
     let net = pair.client();
@@ -224,6 +225,7 @@ async fn dead_connection_is_replaced_for_next_call() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "system test: run with tests/run --all"]
 async fn revoked_certificate_is_refused_on_open_connections() {
     let pair = Pair::new().await;
     for status in [&pair.of_first, &pair.of_second] {
@@ -239,6 +241,7 @@ async fn revoked_certificate_is_refused_on_open_connections() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "system test: run with tests/run --all"]
 async fn a_closed_port_and_a_proxy_without_backend_refuse_but_silence_does_not() {
     let pair = Pair::new().await;
     let is_refused = async |at: SocketAddr, limit| {
@@ -259,6 +262,7 @@ async fn a_closed_port_and_a_proxy_without_backend_refuse_but_silence_does_not()
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "system test: run with tests/run --all"]
 async fn the_service_learns_of_each_connection_and_of_its_end() {
     let pair = Pair::new().await;
     let open = || pair.service.0.load(Ordering::SeqCst);
@@ -284,6 +288,7 @@ async fn the_service_learns_of_each_connection_and_of_its_end() {
 
 /// If the call used the old connection, it would wait until its time limit.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "system test: run with tests/run --all"]
 async fn a_call_right_after_a_hang_up_makes_a_new_connection() {
     let pair = Pair::new().await;
     for _ in 0..test_support::by_size(100, 300) {
@@ -297,6 +302,7 @@ async fn a_call_right_after_a_hang_up_makes_a_new_connection() {
 
 /// Otherwise the removed node would never learn why nobody talks to it.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "system test: run with tests/run --all"]
 async fn a_node_that_was_removed_is_let_in_for_a_moment() {
     let pair = Pair::new().await;
     *pair.of_first.lock() = PeerCertificateStatus::Removed;
@@ -308,6 +314,7 @@ async fn a_node_that_was_removed_is_let_in_for_a_moment() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "system test: run with tests/run --all"]
 async fn idle_handshakes_do_not_block_peers() {
     let pair = Pair::new().await;
     let mut silent = Vec::new();
@@ -327,6 +334,7 @@ async fn idle_handshakes_do_not_block_peers() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "system test: run with tests/run --all"]
 async fn reconnecting_peer_holds_few_connections() {
     const CONNECTIONS_MAX: usize = 12;
     let pair = Pair::new().await;
@@ -345,6 +353,7 @@ async fn reconnecting_peer_holds_few_connections() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "system test: run with tests/run --all"]
 async fn a_handshake_outlives_its_call_and_serves_the_next() {
     let pair = Pair::new().await;
     let net = pair.client();
@@ -411,6 +420,7 @@ async fn wait_until_reached(net: &TlsNetwork, lane: TrafficClass) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "system test: run with tests/run --all"]
 async fn only_the_address_that_worked_can_refuse() {
     let pair = Pair::new().await;
     let closed = tokio::net::TcpSocket::new_v4().unwrap();
@@ -442,6 +452,7 @@ async fn only_the_address_that_worked_can_refuse() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "system test: run with tests/run --all"]
 async fn a_peer_that_refuses_is_found_at_another_address() {
     let pair = Pair::new().await;
     let first = Door::to(pair.server_address, true).await;
@@ -464,6 +475,7 @@ async fn a_peer_that_refuses_is_found_at_another_address() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "system test: run with tests/run --all"]
 async fn the_check_of_an_old_address_waits_for_a_slow_resolver() {
     let pair = Pair::new().await;
     let (net, answers) = client_with_resolver(&pair);

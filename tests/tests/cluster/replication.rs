@@ -17,6 +17,7 @@ fn rounds() -> usize {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn domain_created_at_one_node_is_visible_at_all() {
     let registry = TestCluster::start(3, 1);
     let mut session = registry.session(2, "alpha");
@@ -39,6 +40,7 @@ fn domain_created_at_one_node_is_visible_at_all() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn every_read_sees_every_earlier_create_whatever_the_node() {
     let registry = TestCluster::start(3, 0);
     let mut sessions: Vec<_> = (1..=3).map(|node| registry.session(node, "alpha")).collect();
@@ -55,6 +57,7 @@ fn every_read_sees_every_earlier_create_whatever_the_node() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn restart_keeps_data_and_refuses_other_topology() {
     let mut registry = TestCluster::start(1, 0);
     registry.session(1, "beta").register("kept.example");
@@ -77,6 +80,7 @@ fn restart_keeps_data_and_refuses_other_topology() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn each_line_of_the_log_of_dev_names_its_node() {
     let registry = TestCluster::start(3, 1);
     for node in registry.nodes() {
@@ -85,6 +89,7 @@ fn each_line_of_the_log_of_dev_names_its_node() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn children_of_dev_do_not_outlive_it() {
     let mut registry = TestCluster::start(3, 0);
     let listens = |at: SocketAddr| TcpListener::bind(at).is_err();
@@ -96,6 +101,7 @@ fn children_of_dev_do_not_outlive_it() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn leadership_moves_on_request_and_writes_go_on() {
     let registry = TestCluster::start(3, 0);
     let mut session = registry.session(1, "alpha");
@@ -108,6 +114,7 @@ fn leadership_moves_on_request_and_writes_go_on() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_voter_without_a_leader_answers_the_public_but_no_registrar() {
     let mut registry = TestCluster::start(3, 0);
     let mut session = registry.session(1, "alpha");

@@ -54,6 +54,7 @@ fn roll_back_all_but(registry: &mut TestCluster, witness: u64, advice: &str) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_third_voter_keeps_what_two_have_lost_and_its_disk_recovers_it() {
     let mut registry = TestCluster::start(3, 0);
     roll_back_all_but(&mut registry, 3, "cluster recover --from NODE_DIR");
@@ -79,6 +80,7 @@ fn the_third_voter_keeps_what_two_have_lost_and_its_disk_recovers_it() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn an_edge_reports_that_its_only_voter_was_rolled_back() {
     let mut registry = TestCluster::start(1, 1);
     roll_back_all_but(&mut registry, 2, "a standby or the backups");
@@ -91,6 +93,7 @@ fn an_edge_reports_that_its_only_voter_was_rolled_back() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn voter_restored_from_a_snapshot_stops_and_stays_stopped() {
     let mut registry = TestCluster::start(3, 0);
     let leader = registry.leader();

@@ -7,6 +7,7 @@ use test_support::Deadline;
 use tests::{admin_cli::admin, api_client::ApiClient, test_cluster::TestCluster, wait_until};
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn beyond_the_budget_epp_waits_and_the_api_refuses() {
     let registry = TestCluster::start(3, 0);
     admin(&registry, "registrar write-budget --max-writes-per-second 20");

@@ -30,6 +30,7 @@ fn registrant(registry: &TestCluster, session: &mut Session, id: &str) -> [Strin
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn cleared_fields_are_absent_everywhere() {
     let registry = TestCluster::start(1, 0);
     let mut session = registry.session(1, "alpha");

@@ -32,6 +32,7 @@ fn edit_registrant(beta: &mut Session, name: &str) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_registrant_can_be_edited_however_the_transfer_completes() {
     let mut registry = TestCluster::start_with_fixed_clock(3, "2027-03-01T12:00:00Z");
     let leader = registry.leader();

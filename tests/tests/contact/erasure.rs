@@ -67,6 +67,7 @@ fn addresses(found: &BTreeSet<(String, u32)>) -> Vec<&str> {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn after_erasure_no_key_opens_the_former_data() {
     let mut registry = TestCluster::start_with_fixed_clock(1, "2027-01-10T12:00:00Z");
     admin(&registry, &format!("keys export {}", registry.data_dir.join("first.keys").display()));
@@ -139,6 +140,7 @@ fn log_has(registry: &TestCluster, node: u64, marker: &str) -> bool {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn old_entries_leave_the_files_of_the_log_but_on_a_voter_only_once_the_backups_have_them() {
     let mut registry = TestCluster::start_with_fixed_clock_and_edges(1, 1, "2027-01-10T12:00:00Z");
     assert!(registry.stop());

@@ -90,6 +90,7 @@ impl Dev {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn installed_programs_are_named_as_the_path_finds_them() {
     let (_root, bin) = install("bin", &PROGRAMS);
     let here = tempfile::tempdir().unwrap();
@@ -98,6 +99,7 @@ fn installed_programs_are_named_as_the_path_finds_them() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_program_beside_the_node_comes_before_another_in_the_path() {
     let (_root, bin) = install("Ada's programs", &PROGRAMS);
     let here = tempfile::tempdir().unwrap();
@@ -108,6 +110,7 @@ fn the_program_beside_the_node_comes_before_another_in_the_path() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn after_cargo_run_the_commands_build_what_is_missing() {
     for (profile, flag) in [("debug", ""), ("release", " --release"), ("tested", " --profile tested")] {
         let (_root, bin) = install(&format!("target/{profile}"), &["namingo-node"]);
@@ -125,6 +128,7 @@ fn after_cargo_run_the_commands_build_what_is_missing() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_node_that_was_installed_alone_says_what_is_missing() {
     let (_root, bin) = install("bin", &["namingo-node"]);
     let here = tempfile::tempdir().unwrap();

@@ -29,6 +29,7 @@ fn created(session: &mut Session, name: &str) -> String {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn domain_expires_on_clock_advance_and_restart_keeps_time() {
     let mut registry = TestCluster::start_with_fixed_clock(1, START);
     let mut session = registry.session(1, "alpha");
@@ -55,6 +56,7 @@ fn domain_expires_on_clock_advance_and_restart_keeps_time() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn clock_advances_on_all_nodes_under_any_leader() {
     let mut registry = TestCluster::start_with_fixed_clock(3, START);
     let leader = registry.leader();
@@ -82,6 +84,7 @@ fn clock_advances_on_all_nodes_under_any_leader() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn real_clock_cannot_be_advanced() {
     let mut registry = TestCluster::start(1, 0);
     let refused = |registry: &TestCluster| {
@@ -99,6 +102,7 @@ fn real_clock_cannot_be_advanced() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_epp_client_accepts_an_early_access_fee() {
     let registry = TestCluster::start_with_fixed_clock(1, "2027-03-01T12:00:00Z");
     registry.admin(1, &["billing", "account", "alpha", "EUR", "--limit", "1000.00"]);

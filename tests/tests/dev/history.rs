@@ -51,6 +51,7 @@ fn assert_no_alarm_in_the_ordinary_year(cluster: &TestCluster) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn new_registry_has_a_year_of_history_and_a_short_first_screen() {
     let cluster = TestCluster::demo(1);
     assert_history_then_present(&cluster);
@@ -87,6 +88,7 @@ fn new_registry_has_a_year_of_history_and_a_short_first_screen() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn printed_commands_register_a_domain_and_find_it_in_the_zone() {
     if !are_installed(&["dig", "whois"]) {
         return;
@@ -105,9 +107,11 @@ fn printed_commands_register_a_domain_and_find_it_in_the_zone() {
     }
 }
 
+/// CI runs `new_registry_has_a_year_of_history_and_a_short_first_screen` and
+/// `batches_flushes_and_crashes_change_nothing` instead.
 #[test]
-#[ignore = "full size"]
-fn three_voters_agree_on_the_history() {
+#[ignore = "full size: run with tests/run --full-size"]
+fn full_size_three_voters_agree_on_the_history() {
     let cluster = TestCluster::demo(3);
     assert_history_then_present(&cluster);
     let (members, report) = cluster.equal_members(1);
@@ -116,6 +120,7 @@ fn three_voters_agree_on_the_history() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn existing_directory_gets_no_history() {
     let mut cluster = TestCluster::start(1, 0);
     cluster.stop();
@@ -127,6 +132,7 @@ fn existing_directory_gets_no_history() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn interrupted_history_is_reported() {
     let mut cluster = TestCluster::start(1, 0);
     cluster.stop();
@@ -136,6 +142,7 @@ fn interrupted_history_is_reported() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn variables_of_dev_are_refused_from_another_parent() {
     let mut cluster = TestCluster::start(1, 0);
     cluster.stop();

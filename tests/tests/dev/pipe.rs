@@ -33,6 +33,7 @@ fn node(dir: &Path, parent: u32, inode: u64, input: impl Into<Stdio>) -> Command
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn variables_of_dev_need_its_pipe_and_its_process() {
     let dir = tempfile::tempdir().unwrap();
     let (pipe, _writer) = io::pipe().unwrap();
@@ -56,6 +57,7 @@ fn variables_of_dev_need_its_pipe_and_its_process() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_node_that_is_down_for_a_drill_ends_with_the_pipe() {
     let dir = tempfile::tempdir().unwrap();
     let (pipe, writer) = io::pipe().unwrap();

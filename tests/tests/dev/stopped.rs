@@ -6,6 +6,7 @@ use tests::{
 };
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn two_days_without_dev_pause_no_tld() {
     let Some(later) = faketime("+2d") else {
         test_support::not_installed("libfaketime");

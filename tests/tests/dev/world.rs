@@ -13,6 +13,7 @@ fn steps(trace: &Value) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_world_survives_an_interrupted_history_and_starts_again_without_options() {
     let mut registry = TestCluster::start(1, 0);
     registry.stop();
@@ -59,6 +60,7 @@ fn the_world_survives_an_interrupted_history_and_starts_again_without_options() 
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_trace_follows_a_write_to_every_node_and_changes_nothing() {
     let mut registry = TestCluster::world(&["--minimal"]);
     registry.kill(4);
@@ -101,6 +103,7 @@ fn a_trace_follows_a_write_to_every_node_and_changes_nothing() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn dev_without_options_leaves_a_real_cluster_alone() {
     let mut registry = TestCluster::start(1, 1);
     registry.stop();

@@ -24,6 +24,7 @@ fn cycles() -> usize {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn kills_of_one_or_all_nodes_lose_nothing() {
     let mut registry = TestCluster::start(3, 0);
     let load = WriteLoad::start(&registry, 6, "kill");
@@ -56,6 +57,7 @@ fn kills_of_one_or_all_nodes_lose_nothing() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn five_voters_go_on_without_two_and_lose_nothing() {
     let mut registry = TestCluster::start(5, 0);
     let load = background_load(&registry, 3, "five");
@@ -74,6 +76,7 @@ fn five_voters_go_on_without_two_and_lose_nothing() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_node_killed_again_and_again_never_repeats_an_identifier() {
     let mut registry = TestCluster::start(1, 0);
     let mut seen = BTreeSet::new();
@@ -98,9 +101,11 @@ fn background_load(registry: &TestCluster, writers: usize, prefix: &str) -> Writ
     WriteLoad::with_pause(registry, writers, prefix, Duration::from_millis(by_size(100, 0)))
 }
 
+/// CI runs `a_node_behind_the_purge_point_comes_back_by_snapshot_while_writing_goes_on` and
+/// `each_role_joins_catches_up_gets_a_snapshot_and_follows_a_failover` instead.
 #[test]
-#[ignore = "full size"]
-fn lagging_node_recovers_by_snapshot_under_load() {
+#[ignore = "full size: run with tests/run --full-size"]
+fn full_size_lagging_node_recovers_by_snapshot_under_load() {
     let mut registry = TestCluster::start(3, 0);
     registry.stop();
     registry.configure("log_keep_mib = 1024", "log_keep_mib = 0");
@@ -123,9 +128,11 @@ fn lagging_node_recovers_by_snapshot_under_load() {
     verify(&registry, &created);
 }
 
+/// CI runs `a_snapshot_whose_sender_falls_silent_is_dropped` and
+/// `a_transfer_is_compressed_has_several_parts_in_flight_and_resumes` instead.
 #[test]
-#[ignore = "full size"]
-fn interrupted_snapshot_transfer_restarts() {
+#[ignore = "full size: run with tests/run --full-size"]
+fn full_size_interrupted_snapshot_transfer_restarts() {
     let mut registry = TestCluster::start(3, 0);
     registry.stop();
     registry.configure("log_keep_mib = 1024", "log_keep_mib = 0");
@@ -224,6 +231,7 @@ fn interrupt_snapshot(registry: &mut TestCluster, receiver: u64, victim_sends: b
 const ATTEMPTS: usize = 10;
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn unknown_outcome_is_resolved_after_a_minute() {
     let registry = TestCluster::start(3, 0);
     let uncertain =

@@ -53,6 +53,7 @@ fn assert_taken(session: &mut Session) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_wrong_bit_neither_frees_a_name_nor_sells_it_twice() {
     let mut registry = TestCluster::start(3, 0);
     registry.session(2, "alpha").register(NAME);
@@ -87,6 +88,7 @@ fn a_wrong_bit_neither_frees_a_name_nor_sells_it_twice() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_scrub_repeats_and_finds_damage_that_no_read_meets() {
     let mut registry = TestCluster::start(1, 0);
     registry.session(1, "alpha").register(NAME);
@@ -112,6 +114,7 @@ fn miswrite(registry: &TestCluster, node: u64) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_digest_that_misses_its_rows_stops_only_a_node_that_differs() {
     let mut registry = TestCluster::start(3, 0);
     assert_eq!(registry.equal_members(1).0, 3);
@@ -134,6 +137,7 @@ fn a_digest_that_misses_its_rows_stops_only_a_node_that_differs() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_wrong_bit_in_a_key_or_a_lost_end_of_the_log_stops_the_node_with_a_remedy() {
     let mut registry = TestCluster::start(1, 0);
     registry.wait_until("the key is registered", || {

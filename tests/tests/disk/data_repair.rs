@@ -46,6 +46,7 @@ fn lose_host(tx: &mut Tx) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_link_to_nothing_is_found_and_repaired_on_all_nodes() {
     let mut registry = TestCluster::start(3, 0);
     admin(&registry, &format!("host create {LOST} --registrar alpha --reason test"));

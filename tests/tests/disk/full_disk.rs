@@ -30,6 +30,7 @@ fn until_refused(session: &mut Session, prefix: &str) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_full_disk_stops_acknowledging_and_recovers_without_help() {
     on_new_and_restored(1, fill_the_disk_of_a_single_voter);
 }
@@ -68,6 +69,7 @@ fn fill_the_disk_of_a_single_voter(mut registry: TestCluster) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_leader_with_a_full_disk_hands_over_and_catches_up_later() {
     let mut registry = TestCluster::start(3, 0);
     let full = 2;

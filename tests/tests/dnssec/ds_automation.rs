@@ -167,6 +167,7 @@ fn register(registry: &TestCluster, children: &[Child]) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn each_kind_of_cds_record_has_the_right_outcome() {
     if !are_installed(&PROGRAMS) {
         return;
@@ -261,6 +262,7 @@ fn each_kind_of_cds_record_has_the_right_outcome() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn retries_get_past_a_dead_address_and_the_contacts_get_mail() {
     if !are_installed(&PROGRAMS) {
         return;
@@ -333,7 +335,7 @@ pub fn enter_network_without_ipv6() -> bool {
     }
 
     let thread = std::thread::current();
-    let filter = ["--exact", thread.name().unwrap()];
+    let filter = ["--include-ignored", "--exact", thread.name().unwrap()];
     let output = isolated().arg(env::current_exe().unwrap()).args(filter).env(MARK, "1").output().unwrap();
     let report = String::from_utf8_lossy(&output.stdout);
     assert!(report.contains("ok. 1 passed"), "{report}");
@@ -341,6 +343,7 @@ pub fn enter_network_without_ipv6() -> bool {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_node_without_ipv6_blames_no_domain() {
     if !are_installed(&PROGRAMS) || !enter_network_without_ipv6() {
         return;

@@ -171,6 +171,7 @@ impl Scenario {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn domains_signed_by_knot_and_powerdns_never_go_bogus() {
     if !are_installed(&PROGRAMS) || !are_installed(&["pdns_server", "unbound-control"]) {
         return;

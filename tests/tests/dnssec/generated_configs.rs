@@ -16,6 +16,7 @@ use tests::{
 const SECRET: &str = "cGllcidzIG93biBzZWNyZXQsIDMyIGJ5dGVzIGxvbmcu";
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn bind_signs_a_whole_zone_for_providers_with_their_own_keys() {
     if !are_installed(&PROGRAMS) || !are_installed(&["named", "named-checkconf"]) {
         return;
@@ -108,6 +109,7 @@ fn bind_signs_a_whole_zone_for_providers_with_their_own_keys() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn one_knot_signs_and_feeds_an_outside_secondary() {
     if !are_installed(&PROGRAMS) || !are_installed(&["named-checkconf"]) {
         return;
@@ -179,6 +181,7 @@ fn check_system_files(registry: &TestCluster) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn nsd_finds_a_new_zone_in_the_catalog() {
     if !are_installed(&PROGRAMS) {
         return;
@@ -215,6 +218,7 @@ fn nsd_finds_a_new_zone_in_the_catalog() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn dev_signed_prints_a_command_that_validates() {
     if !are_installed(&["knotd", "delv", "kdig"]) {
         return;

@@ -111,6 +111,7 @@ fn has_programs() -> bool {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn knot_signs_and_rolls_its_keys_with_no_private_key_in_a_file() {
     if !has_programs() {
         return;
@@ -152,6 +153,7 @@ fn knot_signs_and_rolls_its_keys_with_no_private_key_in_a_file() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn existing_keys_move_into_the_hsm_as_the_guide_says() {
     if !has_programs() {
         return;
@@ -193,6 +195,7 @@ fn existing_keys_move_into_the_hsm_as_the_guide_says() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_keystore_is_checked_remembered_and_forgotten() {
     let (registry, _) = registry_with_signer();
     let dir = registry.data_dir.with_file_name("system");

@@ -54,13 +54,16 @@ fn key(status: &Value, role: &str) -> (u64, u64) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_resolver_validates_through_all_rollovers() {
     roll_all_keys(1);
 }
 
+/// CI runs `the_resolver_validates_through_all_rollovers` and `resolves_at_knot_nsd_and_bind_across_leader_crash`
+/// instead.
 #[test]
-#[ignore = "full size"]
-fn the_resolver_validates_through_all_rollovers_and_leader_crashes() {
+#[ignore = "full size: run with tests/run --full-size"]
+fn full_size_the_resolver_validates_through_all_rollovers_and_leader_crashes() {
     roll_all_keys(3);
 }
 

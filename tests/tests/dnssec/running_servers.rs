@@ -82,6 +82,7 @@ fn start_with_own_zone(registry: &TestCluster, server: SocketAddr, software: &st
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn each_program_answers_alike_on_both_ip_versions_while_providers_change() {
     if !are_installed(&PROGRAMS) || !are_installed(&["named"]) {
         return;
@@ -163,6 +164,7 @@ fn a_dead_extra_address_is_reported(registry: &TestCluster, server: SocketAddr) 
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_validator_that_followed_the_catalog_keeps_its_zone_on_disk() {
     if !are_installed(&PROGRAMS) {
         return;

@@ -6,6 +6,7 @@ use tests::{
 };
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_hung_leader_causes_no_second_charge_and_no_stale_read() {
     let registry = TestCluster::start(3, 0);
     // The credit is enough for exactly two names.
@@ -31,6 +32,7 @@ fn a_hung_leader_causes_no_second_charge_and_no_stale_read() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_renewal_that_fell_into_downtime_keeps_its_date() {
     // The domain expires after a year, and the 45 days of grace end before the start too.
     let Some(clock) = faketime("+420d") else { return test_support::not_installed("libfaketime") };

@@ -24,6 +24,7 @@ fn cells(line: &str) -> Vec<&str> {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn every_function_in_the_walkthrough_exists() {
     let mut steps = 0;
     let mut missing = Vec::new();
@@ -42,6 +43,7 @@ fn every_function_in_the_walkthrough_exists() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn every_deviation_is_listed() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the workspace");
     let all: Vec<(String, String)> = ["lib", "protocols", "registry"]
@@ -67,6 +69,7 @@ fn every_deviation_is_listed() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn both_pages_have_the_same_guarantees() {
     let promises = read("docs/explanation/guarantees.md");
     let (promises, _) = promises.split_once("## The fair share").expect("the section after the promises");
@@ -81,6 +84,7 @@ fn both_pages_have_the_same_guarantees() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn every_guarantee_has_its_test() {
     let page = read("docs/explanation/guarantee-tests.md");
     let mut named = 0;
@@ -100,10 +104,9 @@ fn every_guarantee_has_its_test() {
             let code = read(path);
             let attributes =
                 code.split_once(&format!("fn {test}(")).and_then(|(before, _)| before.rsplit("\n\n").next());
-            let is_run = |text: &str| {
-                (text.contains("#[test]") || text.contains("#[tokio::test")) && !text.contains("#[ignore")
-            };
-            if !attributes.is_some_and(is_run) {
+            let is_test = |text: &str| text.contains("#[test]") || text.contains("#[tokio::test");
+            let is_in_ci = !test.starts_with("full_size_") && !test.starts_with("on_request_");
+            if !attributes.is_some_and(is_test) || !is_in_ci {
                 missing.push(format!("{promise}: no {test} in {path}"));
             }
         }
@@ -113,6 +116,7 @@ fn every_guarantee_has_its_test() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn every_requirement_of_ds_automation_has_a_test_or_a_reason() {
     let page = read("docs/reference/standards.md");
     let (_, section) = page.split_once("## RFC 10026").expect("the section");

@@ -22,6 +22,7 @@ fn play(steps: &[&str]) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn one_server_takes_nine_commands_grows_to_three_and_survives_losses_for_three_years() {
     if faketime("+0").is_none() {
         test_support::not_installed("libfaketime");
@@ -31,11 +32,13 @@ fn one_server_takes_nine_commands_grows_to_three_and_survives_losses_for_three_y
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn one_init_makes_three_voters_and_two_edges_that_pass_a_drill() {
     play(&["cluster"]);
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_tutorial_takes_over_a_signed_tld_without_a_bogus_answer() {
     play(&["move"]);
 }

@@ -61,6 +61,7 @@ fn with_ports_of(registry: &TestCluster, command: &str) -> String {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_commands_of_the_readme_work() {
     let project = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     let readme = fs::read_to_string(project.join("README.md")).unwrap();
@@ -126,10 +127,10 @@ fn keep_cores_busy() -> Arc<()> {
     owner
 }
 
-/// Each run has a new registry.
+/// It takes all cores for many minutes. Each run has a new registry.
 #[test]
-#[ignore = "it takes all cores for many minutes"]
-fn no_drill_of_the_tour_fails_on_busy_cores() {
+#[ignore = "on request: see docs/how-to/testing.md"]
+fn on_request_no_drill_of_the_tour_fails_on_busy_cores() {
     let readme = fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("../README.md")).unwrap();
     let runs: usize = 20;
     let mut passed = 0;

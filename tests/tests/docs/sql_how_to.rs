@@ -53,6 +53,7 @@ fn figure(rows: &[Value], prefix: &str) -> i64 {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_queries_agree_with_the_figures_and_the_invoices() {
     if !are_installed(&["sqlite3"]) {
         return;

@@ -51,6 +51,7 @@ fn last_in(dir: PathBuf) -> PathBuf {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn findings_about_nodes_and_services_go_with_their_remedies() {
     let mut registry = TestCluster::start(3, 0);
     let unconfigured = ["failure backup: [backup]", "warning mail: [mail]", "warning rdap: rdap_url"];
@@ -164,6 +165,7 @@ fn mail_server_with_tls(pem: &Path) -> u16 {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_mail_server_with_implicit_tls_is_reached_by_name_and_must_be_trusted() {
     let mut registry = TestCluster::start(1, 0);
     assert!(registry.stop());
@@ -185,6 +187,7 @@ fn a_mail_server_with_implicit_tls_is_reached_by_name_and_must_be_trusted() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_probe_of_an_untrusted_certificate_logs_no_warning() {
     let registry = TestCluster::start_logging(1, 0, "info,net::handshake_log=debug");
     expect(&registry, &["failure certificates:node-1/epp: no trusted authority"]);
@@ -196,6 +199,7 @@ fn the_probe_of_an_untrusted_certificate_logs_no_warning() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn findings_about_an_edge_and_about_age_go_with_their_remedies() {
     let mut registry = TestCluster::start_with_fixed_clock_and_edges(1, 1, "2026-03-01T12:00:00Z");
     registry.kill(2);

@@ -18,6 +18,7 @@ fn wanted_records(registry: &TestCluster, expected: &str) -> String {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn findings_about_a_zone_go_with_their_remedies() {
     if !are_installed(&PROGRAMS) {
         return;
@@ -66,6 +67,7 @@ fn findings_about_a_zone_go_with_their_remedies() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_server_with_a_higher_serial_takes_the_zone_after_the_remedy() {
     if !are_installed(&PROGRAMS) {
         return;

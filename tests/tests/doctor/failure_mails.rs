@@ -83,6 +83,7 @@ fn do_planned_work(registry: &TestCluster) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn each_failure_gives_one_mail_and_its_end_another_whoever_leads() {
     let mut registry = TestCluster::start(3, 0);
     let Some(server) = MailServer::start(&registry.ports) else { return };

@@ -22,6 +22,7 @@ const POLICY: &str = "zone = 'xx'\nicann = true\ndata = 'minimum'\ncurrencies = 
 const LIVE: &str = "a A 127.0.0.21\nwww A 127.0.0.1\n";
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn findings_about_a_gtld_and_its_addresses_go_with_their_remedies() {
     if !are_installed(&PROGRAMS) || !enter_network_without_ipv6() {
         return;

@@ -68,6 +68,7 @@ fn import(registry: &TestCluster) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn findings_about_imports_and_users_go_with_their_remedies() {
     let registry = TestCluster::start_with_fixed_clock(1, "2026-03-01T12:00:00Z");
     import(&registry);
@@ -126,6 +127,7 @@ fn findings_about_imports_and_users_go_with_their_remedies() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn findings_about_growth_go_with_their_remedies() {
     let registry = TestCluster::start_with_fixed_clock(1, "2026-03-01T12:00:00Z");
     let contact =
@@ -148,6 +150,7 @@ fn findings_about_growth_go_with_their_remedies() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn escrow_includes_the_zones_inside_a_tld() {
     let Some(agent) = EscrowAgent::start("future-default") else { return };
     let registry = TestCluster::start(1, 0);
@@ -169,6 +172,7 @@ fn escrow_includes_the_zones_inside_a_tld() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn accepted_findings_stay_listed_and_quiet_until_they_change() {
     let registry = TestCluster::start(1, 0);
     admin(&registry, "registrar onboard delta --name Delta");
@@ -198,6 +202,7 @@ fn accepted_findings_stay_listed_and_quiet_until_they_change() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_bundle_has_no_secrets_and_an_archive_that_ended_is_reported() {
     let mut registry = TestCluster::start_with_fixed_clock(1, "2026-03-01T12:00:00Z");
     assert!(registry.stop());
@@ -236,6 +241,7 @@ fn the_bundle_has_no_secrets_and_an_archive_that_ended_is_reported() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_finding_about_a_shared_unix_user_goes_with_its_remedies() {
     let registry = TestCluster::start(1, 0);
     admin(&registry, "role set bounces --permission cluster.operate --reason test");
@@ -248,6 +254,7 @@ fn the_finding_about_a_shared_unix_user_goes_with_its_remedies() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_finding_about_a_password_alone_goes_with_its_remedy() {
     let registry = TestCluster::start(1, 0);
     for registrar in ["alpha", "beta", "gamma"] {

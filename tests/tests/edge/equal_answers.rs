@@ -82,6 +82,7 @@ fn domain_names(registry: &TestCluster) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn an_edge_and_a_voter_give_equal_answers_for_all_of_the_demo() {
     let comparison = Comparison {
         registry: TestCluster::demo_with_edges(1, 1),

@@ -74,6 +74,7 @@ fn assert_recovery_is_refused(registry: &TestCluster) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn nothing_private_reaches_an_edge_that_runs_joins_later_is_repaired_or_asks_a_voter() {
     let mut registry = TestCluster::start(1, 1);
     plant(&registry);

@@ -7,6 +7,7 @@ use storage::Read;
 use tests::{escrow_agent::EscrowAgent, test_cluster::TestCluster};
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_deposit_has_a_domain_with_broken_links_and_warns_of_it() {
     let Some(agent) = EscrowAgent::start("future-default") else { return };
     let mut registry = TestCluster::start_with_fixed_clock(1, "2027-03-08T12:00:00Z");

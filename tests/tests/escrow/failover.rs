@@ -9,6 +9,7 @@ fn delivered(files: &[String], date: &str) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn after_a_failover_the_agent_has_one_complete_deposit() {
     let Some(agent) = EscrowAgent::start("future-default") else { return };
     let mut registry = TestCluster::start_with_fixed_clock(3, "2027-03-06T12:00:00Z");

@@ -75,6 +75,7 @@ fn passed(registry: &TestCluster, tld: &str, arguments: &[&str]) -> BTreeSet<Str
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_escrow_cases_pass_for_every_kind_of_registry() {
     let Some(agent) = EscrowAgent::start("future-default") else { return };
     let registry = TestCluster::start(1, 0);

@@ -21,6 +21,7 @@ fn files_below(folder: &Path) -> Vec<Vec<u8>> {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_deposit_has_the_state_of_midnight_and_is_sent_again_on_request() {
     let Some(agent) = EscrowAgent::start("future-default") else { return };
     let registry = TestCluster::start_with_fixed_clock(1, "2026-03-06T23:59:59Z");
@@ -112,6 +113,7 @@ fn a_deposit_has_the_state_of_midnight_and_is_sent_again_on_request() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn only_the_pinned_server_gets_files_and_a_thin_deposit_has_only_domains_and_registrars() {
     let Some(agent) = EscrowAgent::start("future-default") else { return };
     let mut registry = TestCluster::start_with_fixed_clock(1, "2027-03-08T12:00:00Z");

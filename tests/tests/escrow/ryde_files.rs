@@ -12,6 +12,7 @@ fn refused(registry: &TestCluster, command: &str, more: &[&str]) -> String {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn an_import_reads_ryde_files_and_refuses_damaged_ones() {
     // RSA is slow without optimization, so a small run uses it only in the last step.
     let Some(agent) = EscrowAgent::start(by_size("future-default", "default")) else { return };
@@ -161,6 +162,7 @@ fn unsupported_keys_are_named(registry: &TestCluster, agent: &EscrowAgent) {
 
 /// With the header of 11 bytes, these sizes end before, at and after the end of a packet's part.
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn gnupg_reads_the_name_and_content_of_messages_of_several_parts() {
     let Some(agent) = EscrowAgent::start("future-default") else { return };
     let key = openpgp::PublicKey::parse(&std::fs::read(agent.path("agent.asc")).unwrap()).unwrap();

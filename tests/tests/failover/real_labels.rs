@@ -59,9 +59,10 @@ fn shuffle(labels: &mut [String]) {
     }
 }
 
+/// CI runs `kills_of_one_or_all_nodes_lose_nothing` instead.
 #[test]
-#[ignore = "full size"]
-fn real_labels_survive_two_leader_crashes() {
+#[ignore = "full size: run with tests/run --full-size"]
+fn full_size_real_labels_survive_two_leader_crashes() {
     let Some(labels) = labels() else { return };
     let mut registry = TestCluster::start(3, 0);
     let labels = Arc::new(labels);

@@ -8,6 +8,7 @@ use tests::{
 };
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn writes_resume_although_the_leaders_large_packets_are_lost() {
     let Some(wan) = SimulatedWan::open_or_skip(3) else { return };
     let programs = program("namingo-node").with_file_name("");

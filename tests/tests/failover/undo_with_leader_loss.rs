@@ -37,6 +37,7 @@ fn ask(registry: &TestCluster, node: u64, line: &str) -> Value {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn an_undo_survives_a_killed_leader() {
     let count: usize = test_support::by_size(800, 100_000);
     let timeout = TIMEOUT + Duration::from_millis(20 * count as u64);

@@ -165,9 +165,10 @@ fn drain_and_restart_each(cluster: &mut WanCluster) {
     expect(cluster, "all are back", [Preferred; 3]);
 }
 
+/// CI runs `a_route_steps_down_at_once_and_up_after_30_quiet_seconds` and `all_views_of_an_edge_agree` instead.
 #[test]
-#[ignore = "full size"]
-fn the_address_follows_the_edges_and_no_common_cause_withdraws_it() {
+#[ignore = "full size: run with tests/run --full-size"]
+fn full_size_the_address_follows_the_edges_and_no_common_cause_withdraws_it() {
     if Command::new("bird").arg("--version").output().is_err() {
         return test_support::not_installed("bird");
     }

@@ -100,6 +100,7 @@ impl Edge {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_route_steps_down_at_once_and_up_after_30_quiet_seconds() {
     let Some(mut edge) = Edge::start(BIRD) else { return };
     assert_eq!(edge.stay(WELL, 29), WITHDRAWN);
@@ -116,6 +117,7 @@ fn a_route_steps_down_at_once_and_up_after_30_quiet_seconds() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_reload_and_a_restarted_check_change_no_route() {
     let Some(mut edge) = Edge::start(BIRD) else { return };
     for (health, routes) in [(WELL, PREFERRED), (DEGRADED, LAST_RESORT), (DOWN, WITHDRAWN)] {
@@ -127,6 +129,7 @@ fn a_reload_and_a_restarted_check_change_no_route() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_check_works_with_a_configuration_that_includes_nothing() {
     let Some(mut edge) = Edge::start(&BIRD.replace("include ", "# ")) else { return };
     assert_eq!(edge.stay(WELL, 30), PREFERRED);

@@ -21,6 +21,7 @@ fn status(registry: &TestCluster) -> Value {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_paused_edge_leaves_the_drill_not_run_and_one_behind_a_proxy_lets_it_pass() {
     let mut registry = TestCluster::start(3, 2);
     let refusal = registry.admin_refused(1, &["drill", "lose-majority"]);
@@ -73,9 +74,11 @@ fn a_paused_edge_leaves_the_drill_not_run_and_one_behind_a_proxy_lets_it_pass() 
     assert_ne!(report["nodes"][3]["outages"], json!([]), "{report}");
 }
 
+/// CI runs `other_nodes_show_a_drill_live_and_end_it_while_its_observer_is_down` and
+/// `the_command_ends_if_the_observer_is_dead_or_paused` instead.
 #[test]
-#[ignore = "full size"]
-fn the_command_and_the_record_end_when_the_observer_is_killed() {
+#[ignore = "full size: run with tests/run --full-size"]
+fn full_size_the_command_and_the_record_end_when_the_observer_is_killed() {
     let mut registry = TestCluster::start(3, 1);
     let mut command = Command::new(program("namingo-admin"));
     command.arg("--data-dir").arg(&registry.data_dir).args(["--node", "3", "drill", "cut-off-edge"]);
@@ -90,9 +93,10 @@ fn the_command_and_the_record_end_when_the_observer_is_killed() {
     assert_eq!((&report["not_run"], &report["affected_nodes"]), (&json!(true), &json!([4])), "{report}");
 }
 
+/// CI runs `the_commands_of_the_readme_work` and `kills_of_one_or_all_nodes_lose_nothing` instead.
 #[test]
-#[ignore = "full size"]
-fn twenty_leader_kills_in_the_world_lose_nothing() {
+#[ignore = "full size: run with tests/run --full-size"]
+fn full_size_twenty_leader_kills_in_the_world_lose_nothing() {
     let registry = TestCluster::world(&[]);
     for run in 1..=20 {
         registry.wait_ready();

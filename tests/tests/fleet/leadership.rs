@@ -11,6 +11,7 @@ use tests::{
 const SETTLING_TIME: Duration = Duration::from_secs(3);
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_drained_voter_hands_over_but_leads_when_nobody_else_can() {
     let mut registry = TestCluster::start(3, 0);
     let first = registry.leader();
@@ -46,6 +47,7 @@ fn a_drained_voter_hands_over_but_leads_when_nobody_else_can() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn leadership_returns_to_a_preferred_voter_unless_somebody_objects() {
     let mut registry = TestCluster::start(3, 0);
     registry.speedup = "prefer-leader=600";
@@ -79,6 +81,7 @@ fn leadership_returns_to_a_preferred_voter_unless_somebody_objects() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_dead_edge_blocks_no_drill_and_the_upgrade_says_how_to_go_on() {
     let mut registry = TestCluster::start(3, 1);
     registry.kill(4);
@@ -103,6 +106,7 @@ fn a_dead_edge_blocks_no_drill_and_the_upgrade_says_how_to_go_on() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_stuck_voter_fails_the_checks_before_a_stop() {
     let Some(wan) = SimulatedWan::open_or_skip(3) else { return };
     let mut cluster = WanCluster::bootstrap(wan, program("namingo-node").parent().unwrap(), &["voter"; 3]);

@@ -14,6 +14,7 @@ fn publish_zone(cluster: &mut WanCluster) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_distant_server_gets_no_loopback_address_and_doctor_sees_a_new_one() {
     let Some(mut cluster) = one_voter(2) else { return };
     publish_zone(&mut cluster);

@@ -47,6 +47,7 @@ fn names(count: usize) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_block_spares_epp_holds_through_a_restart_without_a_leader_and_ends_on_time() {
     let mut registry = TestCluster::start(1, 1);
     let mut session = registry.session(VOTER, "alpha");
@@ -81,6 +82,7 @@ fn a_block_spares_epp_holds_through_a_restart_without_a_leader_and_ends_on_time(
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_scraper_at_a_distant_edge_is_found_and_blocked_and_a_new_rate_needs_no_restart() {
     let Some(wan) = SimulatedWan::open_or_skip(2) else { return };
     let mut cluster =

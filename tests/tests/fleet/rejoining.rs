@@ -16,6 +16,7 @@ fn serving(status: &Value) -> Vec<&str> {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_printed_steps_of_a_recovery_bring_all_nodes_back() {
     let Some(mut cluster) = one_voter(6) else { return };
     for (machine, role) in [(2, "edge"), (3, "voter"), (4, "voter"), (5, "edge")] {
@@ -60,6 +61,7 @@ fn the_printed_steps_of_a_recovery_bring_all_nodes_back() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn an_edge_trusts_a_new_voter_only_through_its_own_file() {
     let Some(mut cluster) = one_voter(3) else { return };
     invite(&mut cluster, 2, "--role edge");
@@ -83,6 +85,7 @@ fn an_edge_trusts_a_new_voter_only_through_its_own_file() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn an_edge_behind_nat_is_invited_by_its_public_address() {
     let Some(mut cluster) = one_voter(2) else { return };
     cluster.wan.put_behind_nat(2);

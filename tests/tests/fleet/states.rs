@@ -130,6 +130,7 @@ fn joining_and_lagging(site: &mut Site<'_>, alerts: &Prometheus) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn all_views_of_an_edge_agree() {
     let Some(wan) = SimulatedWan::open_or_skip(2) else { return };
     wan.inside(1, || {

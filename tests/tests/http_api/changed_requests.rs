@@ -27,6 +27,7 @@ fn change(request: &mut String, rng: &mut Rng) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_changed_request_causes_no_server_error() {
     let count: usize = test_support::by_size(500, 50_000);
     let samples = samples();

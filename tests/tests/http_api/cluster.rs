@@ -14,6 +14,7 @@ use tests::{
 };
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn nodes_agree_on_keys_revisions_and_tokens() {
     let mut registry = TestCluster::start(3, 0);
     let token = ApiClient::new(&registry, 1, "alpha").token;
@@ -44,6 +45,7 @@ fn nodes_agree_on_keys_revisions_and_tokens() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn refused_calls_are_in_the_activity_log_unless_their_token_is_unknown() {
     let registry = TestCluster::start_with_fixed_clock(1, "2027-03-01T12:00:00Z");
     let alpha = ApiClient::new(&registry, 1, "alpha");

@@ -11,6 +11,7 @@ use tokio::{
 };
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn pages_have_each_earlier_name_once_while_others_are_created() {
     let count: usize = test_support::by_size(250, 2500);
     let fixture = Fixture::new();
@@ -40,6 +41,7 @@ fn pages_have_each_earlier_name_once_while_others_are_created() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn pages_are_full_although_most_objects_belong_to_others() {
     // A scan reads 200 objects at a time: 199 ends its first step, and its second has no other of these.
     let own = [0, 199, 400, 401];
@@ -68,6 +70,7 @@ fn pages_are_full_although_most_objects_belong_to_others() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn requests_are_limited_in_size_and_number() {
     let fixture = Fixture::new();
     let server = Server::start(&fixture);
@@ -88,6 +91,7 @@ fn requests_are_limited_in_size_and_number() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn long_work_waits_for_its_registrars_thread_and_delays_nobody_else() {
     let fixture = Fixture::new();
     let server = Server::start(&fixture);
@@ -124,6 +128,7 @@ fn long_work_waits_for_its_registrars_thread_and_delays_nobody_else() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_request_is_counted_although_its_client_hangs_up() {
     let fixture = Fixture::new();
     let server = Server::start(&fixture);
@@ -147,6 +152,7 @@ fn a_request_is_counted_although_its_client_hangs_up() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn attempts_count_in_the_monthly_report_but_dry_runs_do_not() {
     let fixture = Fixture::new();
     let server = Server::start(&fixture);
@@ -162,6 +168,7 @@ fn attempts_count_in_the_monthly_report_but_dry_runs_do_not() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn production_refuses_the_sandbox() {
     let server = Server::start(&Fixture::new());
     for line in ["POST /sandbox/messages", "GET /sandbox/checklist"] {

@@ -69,6 +69,7 @@ impl Backend for FaultyBackend {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_write_that_meets_an_outage_can_be_repeated_under_its_key() {
     let fixture = Fixture::new();
     let backend = FaultyBackend { registry: fixture.backend.clone(), fault: Arc::default() };
@@ -102,6 +103,7 @@ fn a_write_that_meets_an_outage_can_be_repeated_under_its_key() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_node_with_a_wrong_clock_does_not_call_a_token_invalid() {
     let fixture = Fixture::new();
     let backend = FaultyBackend { registry: fixture.backend.clone(), fault: Arc::default() };

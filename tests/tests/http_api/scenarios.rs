@@ -355,6 +355,7 @@ fn sample<T>(all: &[T]) -> Vec<&T> {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn lifecycle_scenarios_end_as_over_epp() {
     let all = scenario_parser::all();
     let failed = sample(&all).into_iter().filter(|scenario| {
@@ -368,6 +369,7 @@ fn lifecycle_scenarios_end_as_over_epp() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn billing_scenarios_end_as_over_epp() {
     let file: toml::Table = std::fs::read_to_string(billing::FILE).unwrap().parse().unwrap();
     let failed = sample(file["scenario"].as_array().unwrap()).into_iter().filter(|scenario| {

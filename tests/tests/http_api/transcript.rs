@@ -358,6 +358,7 @@ impl Player {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn every_operation_succeeds_needs_its_scope_and_keeps_others_out() {
     let mut player = Player::new();
     player.play("operations.txt");
@@ -368,16 +369,19 @@ fn every_operation_succeeds_needs_its_scope_and_keeps_others_out() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn retries_are_safe() {
     Player::new().play("retries.txt");
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn patches_merge() {
     Player::new().play("patches.txt");
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn errors_name_their_cause() {
     Player::new().play("errors.txt");
 }

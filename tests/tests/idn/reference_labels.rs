@@ -6,6 +6,7 @@ use test_support::{by_size, is_full_size};
 use tests::test_cluster::TestCluster;
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn every_label_has_the_disposition_of_icanns_engine() {
     let registry = TestCluster::start(1, 0);
     let Some(labels) = copy_tables(&registry).and(test_support::shared("data/idn/labels.csv")) else {
@@ -55,6 +56,7 @@ fn every_label_has_the_disposition_of_icanns_engine() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_idn_cases_of_icann_pass_and_notice_a_wrong_server() {
     let registry = TestCluster::start(1, 0);
     let Some(data) = copy_tables(&registry) else { return };

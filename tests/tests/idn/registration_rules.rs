@@ -33,6 +33,7 @@ fn next_message(session: &mut Session) -> TestEppResponse {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_registrant_needs_a_country_and_a_number() {
     let registry = TestCluster::start(1, 0);
     apply(
@@ -81,6 +82,7 @@ fn a_registrant_needs_a_country_and_a_number() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn staff_approve_or_reject_and_the_deadline_ends_the_rest() {
     let registry = TestCluster::start_with_fixed_clock(1, "2027-03-01T12:00:00Z");
     apply(&registry, "gov", "pending_create_days = 10");

@@ -12,6 +12,7 @@ const DAS: u16 = 7044;
 const RDAP: u16 = 7080;
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn of_two_variants_at_two_nodes_exactly_one_is_registered() {
     let registry = TestCluster::start(3, 0);
     let Some(_) = copy_tables(&registry) else { return };
@@ -40,6 +41,7 @@ fn of_two_variants_at_two_nodes_exactly_one_is_registered() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn tables_decide_about_labels_and_their_variants() {
     let registry = TestCluster::start(1, 0);
     let Some(data) = copy_tables(&registry) else { return };
@@ -113,6 +115,7 @@ fn tables_decide_about_labels_and_their_variants() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn bad_tables_are_refused_with_their_line() {
     let registry = TestCluster::start(1, 0);
     let write = |file: &str, bytes: &[u8]| fs::write(registry.data_dir.join(file), bytes).unwrap();
@@ -139,6 +142,7 @@ fn bad_tables_are_refused_with_their_line() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn tables_and_blocks_survive_a_move() {
     let old = TestCluster::start(1, 0);
     let Some(_) = copy_tables(&old) else { return };
@@ -181,6 +185,7 @@ fn tables_and_blocks_survive_a_move() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn rdap_names_registered_variants_and_their_table() {
     let registry = TestCluster::start(1, 0);
     let Some(_) = copy_tables(&registry) else { return };

@@ -34,6 +34,7 @@ fn files() -> [(&'static str, String); 5] {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn intended_changes_pass_and_every_difference_fails() {
     let fixture = Fixture::start();
     for line in [
@@ -102,6 +103,7 @@ fn intended_changes_pass_and_every_difference_fails() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn unread_data_fails_all_three_steps() {
     let fixture = Fixture::start();
     let table = |name: &str, fields: &str| {

@@ -20,6 +20,7 @@ fn deposit(watermark: &str, domains: &[(&str, &str)]) -> String {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn deleted_and_expired_domains_keep_their_periods() {
     let fixture = Fixture::start();
     let domains = [
@@ -126,6 +127,7 @@ fn assert_stages_are_kept(fixture: &Fixture) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn lists_skipped_and_repaired_values() {
     let fixture = Fixture::start();
     fixture.write(
@@ -188,6 +190,7 @@ fn assert_guessable_codes_are_left_out(fixture: &Fixture) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn empty_files_large_rows_and_host_attributes() {
     let fixture = Fixture::start();
     for text in ["", "name,registrar,expiry\n"] {

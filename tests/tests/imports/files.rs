@@ -80,6 +80,7 @@ const REFUSED: [(&str, &str); 6] = [
 ];
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn files_are_imported_or_refused_with_the_cause() {
     let inputs = test_support::data("import");
     let registry = TestCluster::start_with_fixed_clock(1, "2026-12-26T00:00:00Z");

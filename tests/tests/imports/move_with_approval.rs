@@ -32,6 +32,7 @@ fn approve_command(output: &str) -> String {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_move_and_an_onboarding_go_on_after_their_approvals() {
     let registry = TestCluster::start_with_fixed_clock(1, "2026-03-01T12:00:00Z");
     admin(&registry, "user add second --role administrator");
@@ -96,6 +97,7 @@ fn zone_files_of_bind_are_converted(registry: &TestCluster, dir: &Path) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_move_of_an_inner_tld_leaves_the_outer_one_alone_and_can_be_repeated() {
     let fixture = super::Fixture::start();
     fixture.write("gov.toml", "zone = 'gov.example'\nroid_suffix = 'GOV'\nregistrars = 'all'");

@@ -17,6 +17,7 @@ fn names(lines: &Value) -> BTreeSet<String> {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn handle_collision_never_changes_the_registrant() {
     let fixture = Fixture::start();
     let domains = "name,expiry,registrar,registrant,admin,tech\nbo.test,2028-01-01,beta,demo-holder,demo-holder,demo-holder\n";
@@ -50,6 +51,7 @@ fn handle_collision_never_changes_the_registrant() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn an_interrupted_import_renames_the_same_contacts() {
     let fixture = Fixture::start();
     // without ROIDs and dates, so that nothing but the data tells the contacts apart
@@ -83,6 +85,7 @@ fn an_interrupted_import_renames_the_same_contacts() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn imports_a_tld_above_linked_hosts() {
     let fixture = Fixture::start();
     fixture.text(0, "domain create d.example --registrar beta");
@@ -243,6 +246,7 @@ impl FaultyFiles {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn dry_run_and_import_refuse_the_same_objects() {
     let fixture = Fixture::start();
     fixture.write(
@@ -277,6 +281,7 @@ fn dry_run_and_import_refuse_the_same_objects() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn u_labels_and_a_labels_mix_freely() {
     let fixture = Fixture::start();
     fixture.write("fo.txt", "a-z 0-9 -\nø\n");

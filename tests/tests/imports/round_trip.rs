@@ -155,6 +155,7 @@ fn rows(file: &Path) -> BTreeSet<String> {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn documented_commands_import_and_export_a_registry() {
     let registry = TestCluster::start(1, 0);
     let workspace = Workspace::new(&registry);
@@ -202,6 +203,7 @@ fn documented_commands_import_and_export_a_registry() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn import_resumes_after_client_and_leader_are_killed() {
     let mut registry = TestCluster::start(3, 0);
     let names = 3000;
@@ -241,6 +243,7 @@ fn import_resumes_after_client_and_leader_are_killed() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn an_import_that_the_last_release_began_resumes() {
     if !is_built(LAST_RELEASE) {
         return;
@@ -281,6 +284,7 @@ fn an_import_that_the_last_release_began_resumes() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn an_unreadable_row_and_what_needs_it_are_refused_with_true_reasons() {
     let registry = TestCluster::start(1, 0);
     let files = TempDir::new().unwrap();
@@ -299,6 +303,7 @@ fn an_unreadable_row_and_what_needs_it_are_refused_with_true_reasons() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn an_import_leaves_live_delegations_alone() {
     let registry = TestCluster::start(1, 0);
     let workspace = Workspace::new(&registry);
@@ -334,6 +339,7 @@ fn an_import_leaves_live_delegations_alone() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn unreadable_and_missing_objects_are_reported() {
     let registry = TestCluster::start(1, 0);
     let workspace = Workspace::new(&registry);
@@ -357,6 +363,7 @@ fn unreadable_and_missing_objects_are_reported() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn tld_export_has_price_classes_and_hosts_of_other_tlds() {
     let registry = TestCluster::start(1, 0);
     let workspace = Workspace::new(&registry);
@@ -383,6 +390,7 @@ fn tld_export_has_price_classes_and_hosts_of_other_tlds() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn an_import_warns_of_lifted_holds_and_names_its_next_steps() {
     let registry = TestCluster::start(1, 0);
     let workspace = Workspace::new(&registry);

@@ -23,6 +23,7 @@ fn refused(report: &Value) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_move_from_a_zone_file_alone_differs_only_in_the_listed_records() {
     let fixture = with_files();
     let records = r#"['@ TXT "v=spf1 -all; (none)"', 'www CNAME web.host.invalid.']"#;
@@ -54,6 +55,7 @@ fn a_move_from_a_zone_file_alone_differs_only_in_the_listed_records() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_sheet_and_its_zone_are_imported_and_a_repeat_finds_the_same_contacts() {
     let fixture = with_files();
     fixture.create_tld("xx", POLICY);
@@ -90,6 +92,7 @@ fn a_sheet_and_its_zone_are_imported_and_a_repeat_finds_the_same_contacts() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_name_that_would_stop_resolving_is_refused_until_it_is_skipped() {
     let fixture = with_files();
     let dns = "dns = { servers = ['a.host.invalid'], records = ['own CNAME web.host.invalid.'] }";
@@ -132,6 +135,7 @@ fn a_name_that_would_stop_resolving_is_refused_until_it_is_skipped() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn an_invalid_value_costs_only_its_part() {
     let fixture = Fixture::start();
     fixture.create_tld("xx", POLICY);

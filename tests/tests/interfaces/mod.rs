@@ -81,6 +81,7 @@ fn is_in(found: &Lines, line: &str) -> Result<(), String> {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_release_has_the_files_that_are_checked_and_no_other() {
     assert_eq!(names_in(&release_dir()), Lines::from(FILES.map(str::to_owned)));
 }
@@ -88,8 +89,11 @@ fn the_release_has_the_files_that_are_checked_and_no_other() {
 /// Replaces the last release by the version of `Cargo.toml`. The hand-written files stay. If they leave something out,
 /// this fails and names it: add it, and run this again.
 #[test]
-#[ignore = "writes the files of a release: see tests/scripts/record-release"]
-fn record() {
+#[ignore = "on request: see docs/how-to/testing.md"]
+fn on_request_record() {
+    if !test_support::is_recording_release() {
+        return;
+    }
     let dir = root().join(env!("CARGO_PKG_VERSION"));
     fs::rename(release_dir(), &dir).unwrap();
     let write = |file: &str, lines: Lines| {
@@ -106,7 +110,7 @@ fn record() {
     let lacking = [released_config_keys::missing_keys(), released_cli_session::unused_commands()].concat();
     assert!(
         lacking.is_empty(),
-        "add these to {}, and run the last line of tests/scripts/record-release again:\n  {}",
+        "add these to {}, and run tests/scripts/record-release --interfaces:\n  {}",
         dir.display(),
         lacking.join("\n  ")
     );

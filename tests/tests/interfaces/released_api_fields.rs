@@ -87,6 +87,7 @@ fn flattened(name: &str) -> Option<Value> {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn requests_and_replies_keep_their_fields() {
     let api = Api::describe();
     check(FILE, |line| match line.split_once(" accepts ") {

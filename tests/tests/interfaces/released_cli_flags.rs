@@ -63,6 +63,7 @@ fn probe(line: &str) -> Result<(), String> {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn commands_and_flags_are_still_accepted() {
     for invented in ["tld nothing", "tld list --nothing", "tld list --json VALUE", "completion ARG = nothing"]
     {

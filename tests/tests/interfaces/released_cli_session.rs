@@ -143,6 +143,7 @@ fn is_stable(field: &str) -> bool {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_session_keeps_its_exit_statuses_and_json_fields() {
     let (fields, mut broken) = play();
     // A field that was null may have a value now.

@@ -34,6 +34,7 @@ fn probe_cluster(line: &str) -> Result<(), String> {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn keys_of_cluster_toml_are_still_accepted() {
     for invented in ["limits.epp.nothing = 1", "node.1.nothing = 1", r#"cluster.profile = "nothing""#] {
         assert!(probe_cluster(invented).is_err(), "{invented} is accepted");
@@ -42,6 +43,7 @@ fn keys_of_cluster_toml_are_still_accepted() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn keys_of_policies_are_still_accepted() {
     let registry = TestCluster::start(1, 0);
     let dir = tempfile::tempdir().unwrap();

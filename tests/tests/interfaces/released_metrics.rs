@@ -79,6 +79,7 @@ fn collect(is_complete: impl Fn(&Lines) -> bool) -> Lines {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn metrics_keep_their_names_and_labels() {
     let released = read(FILE);
     let found = collect(|found| released.iter().all(|line| found.contains(line)));

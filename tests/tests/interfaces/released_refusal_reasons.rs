@@ -41,6 +41,7 @@ fn code() -> Vec<String> {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn refusals_and_failures_keep_their_words() {
     let refusals = refusals();
     let code = code();

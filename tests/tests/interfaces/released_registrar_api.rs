@@ -93,12 +93,14 @@ pub fn record() -> Lines {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn registrar_api_keeps_its_operations_and_members() {
     let found = record();
     check(FILE, |line| is_in(&found, line));
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_breaking_change_loses_a_line() {
     let mut released = read(FILE);
     released.retain(|line| !line.starts_with("event "));

@@ -75,6 +75,7 @@ fn probe(registry: &TestCluster, line: &str) -> Result<(), String> {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn routes_are_still_served() {
     let registry = TestCluster::start(1, 0);
     for invented in

@@ -10,6 +10,7 @@ fn post(registry: &TestCluster, name: &str, body: &Value) -> (u16, Value) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn certificate_is_the_only_one_that_a_registrar_may_use() {
     let registry = TestCluster::start(1, 0);
     let [a, b, c] = ["11", "22", "33"].map(|digits| digits.repeat(32));
@@ -41,6 +42,7 @@ fn certificate_is_the_only_one_that_a_registrar_may_use() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_journal_takes_a_log_index_as_a_number_and_as_text() {
     let registry = TestCluster::start(1, 0);
     let rows =

@@ -42,6 +42,7 @@ fn verdict(bounce: &str) -> String {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn postfix_is_understood_by_its_code_or_its_wording() {
     for (status, diagnostic, expected) in [
         ("5.1.1 (no such user)", "smtp; 550 go away", "5.1.1"),
@@ -82,6 +83,7 @@ fn postfix_is_understood_by_its_code_or_its_wording() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn exim_is_understood_with_and_without_a_status_notification() {
     let remote = "SMTP error from remote mail server after";
     for (error, expected) in [
@@ -126,6 +128,7 @@ fn exim_is_understood_with_and_without_a_status_notification() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn what_is_no_bounce_or_names_no_mail_is_an_error() {
     let text = exim_text("Unrouteable address");
     let reply = format!("From: ada@holder.example\n\n{text}------ This is a copy of it\n{HEADERS}");
@@ -136,6 +139,7 @@ fn what_is_no_bounce_or_names_no_mail_is_an_error() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn parses_example_files() {
     let dir = test_support::data("mail");
     for (file, status) in [("no-such-domain.eml", "5.4.4"), ("failed-without-status.eml", "5.1.1")] {
@@ -146,6 +150,7 @@ fn parses_example_files() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_bounces_and_refusals_of_a_real_exim_mark_the_address() {
     let mut registry = TestCluster::start(1, 0);
     let Some(server) = MailServer::serve(&mut registry) else { return };

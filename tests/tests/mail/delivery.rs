@@ -57,6 +57,7 @@ pub fn link(mail: &str) -> String {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn each_mail_arrives_once_while_leaders_are_killed() {
     let mut registry = TestCluster::start(3, 0);
     let Some(mut server) = MailServer::serve(&mut registry) else { return };
@@ -138,6 +139,7 @@ fn each_mail_arrives_once_while_leaders_are_killed() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn each_reminder_of_a_disclosure_request_says_how_much_time_is_left() {
     let mut registry = TestCluster::start_with_fixed_clock(1, START);
     let Some(server) = MailServer::start(&registry.ports) else { return };
@@ -162,6 +164,7 @@ fn each_reminder_of_a_disclosure_request_says_how_much_time_is_left() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn staff_and_the_registrar_get_a_link_to_mass_changes() {
     let mut registry = TestCluster::start_with_fixed_clock(1, START);
     let Some(server) = MailServer::start(&registry.ports) else { return };
@@ -197,6 +200,7 @@ fn staff_and_the_registrar_get_a_link_to_mass_changes() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_frozen_registrar_gets_the_names_that_expire_meanwhile() {
     let mut registry = TestCluster::start_with_fixed_clock(1, START);
     let Some(server) = MailServer::serve(&mut registry) else { return };

@@ -68,6 +68,7 @@ fn last_error(registry: &TestCluster, job: &str) -> String {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn mail_recovers_from_each_fault_of_the_mail_server() {
     let mut registry = TestCluster::start_with_fixed_clock(1, START);
     let Some(server) = MailServer::start(&registry.ports) else { return };
@@ -126,6 +127,7 @@ fn verification_service() -> SocketAddr {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn verification_recovers_from_each_fault_of_the_service() {
     let mut registry = TestCluster::start_with_fixed_clock(1, START);
     let Some(server) = MailServer::start(&registry.ports) else { return };
@@ -246,6 +248,7 @@ impl Backend for InterruptsOnce {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn an_address_that_is_gone_keeps_a_mail_from_no_other_recipient() {
     let ports = PortRange::take();
     let Some(exim) = MailServer::start(&ports) else { return };
@@ -270,6 +273,7 @@ fn an_address_that_is_gone_keeps_a_mail_from_no_other_recipient() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_mail_is_not_sent_again_after_its_run_was_interrupted() {
     let ports = PortRange::take();
     let Some(exim) = MailServer::start(&ports) else { return };
@@ -282,6 +286,7 @@ fn a_mail_is_not_sent_again_after_its_run_was_interrupted() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_late_request_for_verification_is_sent_once_and_states_the_deadline_that_it_starts() {
     let ports = PortRange::take();
     let Some(exim) = MailServer::start(&ports) else { return };
@@ -302,6 +307,7 @@ fn a_late_request_for_verification_is_sent_once_and_states_the_deadline_that_it_
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_notice_to_a_registrar_waits_ninety_days_and_is_counted_if_it_is_dropped() {
     let ports = PortRange::take();
     let Some(exim) = MailServer::start(&ports) else { return };
@@ -331,6 +337,7 @@ fn new_password(handle: &str) -> Command {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn neither_one_recipient_nor_ten_thousand_refused_mails_block_the_queue() {
     let ports = PortRange::take();
     let Some(exim) = MailServer::start(&ports) else { return };
@@ -370,6 +377,7 @@ fn notify_failure(fixture: &Fixture) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_mail_about_a_failure_overtakes_a_backlog_and_the_next_leader_does_not_repeat_it() {
     let ports = PortRange::take();
     let Some(exim) = MailServer::start(&ports) else { return };
@@ -408,6 +416,7 @@ fn a_mail_about_a_failure_overtakes_a_backlog_and_the_next_leader_does_not_repea
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_mail_about_a_failure_counts_as_refused_until_the_address_of_staff_is_corrected() {
     let ports = PortRange::take();
     let Some(exim) = MailServer::start(&ports) else { return };

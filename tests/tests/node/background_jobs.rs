@@ -42,6 +42,7 @@ async fn pause_s(job: &mut Job) -> u64 {
 }
 
 #[tokio::test(start_paused = true)]
+#[ignore = "system test: run with tests/run --all"]
 async fn failures_back_off_and_make_a_job_overdue_until_it_succeeds() {
     let job_registry = JobRegistry::default();
     let mut job = job_registry.register("upload", SPEC);
@@ -73,6 +74,7 @@ async fn failures_back_off_and_make_a_job_overdue_until_it_succeeds() {
 }
 
 #[tokio::test(start_paused = true)]
+#[ignore = "system test: run with tests/run --all"]
 async fn a_hang_and_a_panic_are_errors() {
     let job_registry = JobRegistry::default();
     let mut job = job_registry.register("upload", SPEC);
@@ -90,6 +92,7 @@ async fn a_hang_and_a_panic_are_errors() {
 }
 
 #[tokio::test(start_paused = true)]
+#[ignore = "system test: run with tests/run --all"]
 async fn progress_extends_the_deadline_but_excuses_only_a_first_try() {
     let job_registry = JobRegistry::default();
     let mut job = job_registry.register("upload", SPEC);
@@ -107,6 +110,7 @@ async fn progress_extends_the_deadline_but_excuses_only_a_first_try() {
 }
 
 #[tokio::test(start_paused = true)]
+#[ignore = "system test: run with tests/run --all"]
 async fn a_follower_neither_runs_a_leaders_job_nor_is_overdue() {
     let job_registry = JobRegistry::default();
     let leads = Arc::new(AtomicBool::new(true));
@@ -126,6 +130,7 @@ async fn a_follower_neither_runs_a_leaders_job_nor_is_overdue() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_speedup_applies_only_to_the_jobs_that_it_names() {
     let job_registry = JobRegistry::new("backup=10,mail=60".parse().unwrap());
     assert_eq!(["backup-log", "mail", "zones"].map(|job| job_registry.speedup(job)), [10, 60, 1]);
@@ -141,6 +146,7 @@ pub fn jobs_at(registry: &TestCluster, node: u64) -> Vec<Value> {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn every_voter_shows_the_jobs_of_the_leader_and_only_the_leader_is_overdue() {
     let mut registry = TestCluster::start(3, 1);
     assert!(registry.stop());

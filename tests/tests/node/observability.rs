@@ -93,6 +93,7 @@ fn generate_traffic(registry: &TestCluster) -> Vec<(String, String)> {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn metrics_and_logs_contain_no_personal_data() {
     // Log as much as possible, including consensus.
     let mut registry = TestCluster::start_logging(1, 0, "debug");
@@ -121,6 +122,7 @@ fn metrics_and_logs_contain_no_personal_data() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn metrics_have_the_promised_names_and_labels() {
     let registry = TestCluster::start(1, 0);
     generate_traffic(&registry);
@@ -177,6 +179,7 @@ fn metrics_have_the_promised_names_and_labels() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn counts_domains_per_tld() {
     let registry = TestCluster::start(1, 0);
     let mut session = registry.session(1, "alpha");
@@ -202,6 +205,7 @@ fn labels(line: &str) -> Vec<&str> {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn promtool_accepts_metrics() {
     let registry = TestCluster::start(1, 0);
     generate_traffic(&registry);
@@ -223,6 +227,7 @@ fn promtool_accepts_metrics() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_status_port_serves_three_pages_and_no_more() {
     let registry = TestCluster::start(1, 0);
     let at = registry.at(1, 7090);

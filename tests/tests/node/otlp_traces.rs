@@ -69,6 +69,7 @@ fn take(mut stream: &TcpStream, kept: &Mutex<Vec<Value>>) -> io::Result<()> {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn collector_gets_spans_from_all_nodes_without_personal_data() {
     if env::var_os("NAMINGO_OTLP").is_none() {
         println!("SKIPPED: traces over OTLP: a node with them is only built with NAMINGO_OTLP=1");

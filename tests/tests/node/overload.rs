@@ -68,6 +68,7 @@ fn assert_exist(session: &mut Session, labels: &[&str]) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn idle_connections_take_little_and_others_are_served() {
     allow_files();
     let all: usize = by_size(2000, 10_000);
@@ -100,6 +101,7 @@ fn idle_connections_take_little_and_others_are_served() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn session_limit_gives_2502_and_others_are_served() {
     allow_files();
     let asked: usize = by_size(60, 500);
@@ -144,6 +146,7 @@ fn session_limit_gives_2502_and_others_are_served() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_flood_of_wrong_passwords_is_refused_and_others_are_served() {
     const SOMEBODY_ELSE: Ipv4Addr = Ipv4Addr::new(127, 0, 0, 2);
     allow_files();
@@ -230,6 +233,7 @@ fn hostile_frames() -> Vec<(&'static str, Vec<u8>, u16)> {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn hostile_input_on_every_port_loses_nothing() {
     let registry = TestCluster::start(1, 0);
     let mut beta = registry.session(1, "beta");
@@ -327,6 +331,7 @@ fn never_reads(at: SocketAddr, query: &[u8]) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn clients_that_do_not_read_are_disconnected() {
     let soon = "answer_s = 3";
     let registry = with_limits(&[("epp", soon), ("das", soon), ("rdap", soon)]);
@@ -382,6 +387,7 @@ fn login(registry: &TestCluster, node: u64, registrar: &str) -> Session {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn many_sessions_create_in_parallel_without_failure() {
     const SESSIONS: usize = 4;
     const NAMES: usize = 6;
@@ -431,6 +437,7 @@ fn many_sessions_create_in_parallel_without_failure() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_flood_from_one_prefix_is_limited_and_a_client_elsewhere_is_served() {
     let mut registry = TestCluster::start(1, 0);
     let rates = "--whois-network-rate 3 --das-network-rate 3 --rdap-network-rate 3";

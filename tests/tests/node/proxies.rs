@@ -32,6 +32,7 @@ fn start_proxy() -> (SocketAddr, mpsc::Receiver<String>) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn acme_and_the_bucket_use_the_proxy() {
     let (proxy, heads) = start_proxy();
     let mut registry = TestCluster::start(1, 0);
@@ -65,6 +66,7 @@ fn acme_and_the_bucket_use_the_proxy() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_proxy_header_is_optional_on_the_status_port_and_decides_who_gets_all_metrics() {
     let mut registry = TestCluster::start(1, 0);
     assert!(registry.stop());

@@ -40,6 +40,7 @@ fn refusal(config: &Path, id: u64) -> String {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn config_error_names_file_line_and_key() {
     let example = ExampleCluster::initialized();
     let lines = fs::read_to_string(example.config()).unwrap();
@@ -60,6 +61,7 @@ fn config_error_names_file_line_and_key() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_check_of_translations_names_files_that_no_catalog_reads() {
     let dir = tempfile::tempdir().unwrap();
     let check = || {
@@ -78,6 +80,7 @@ fn the_check_of_translations_names_files_that_no_catalog_reads() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn an_unknown_node_and_a_missing_bundle_are_named() {
     let example = ExampleCluster::bare();
     let output = refusal(&example.config(), 1);
@@ -94,6 +97,7 @@ fn an_unknown_node_and_a_missing_bundle_are_named() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_directory_that_may_not_be_entered_is_not_called_missing() {
     let example = ExampleCluster::initialized();
     let mode = |path: &Path, mode| fs::set_permissions(path, fs::Permissions::from_mode(mode)).unwrap();
@@ -113,6 +117,7 @@ fn a_directory_that_may_not_be_entered_is_not_called_missing() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_port_in_use_is_named_with_its_service() {
     let example = ExampleCluster::initialized();
     for (service, base) in [
@@ -135,6 +140,7 @@ fn a_port_in_use_is_named_with_its_service() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_directory_in_use_is_not_opened_twice() {
     let example = ExampleCluster::initialized();
     let _running = start(&example, 1);
@@ -147,6 +153,7 @@ fn a_directory_in_use_is_not_opened_twice() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_foreign_directory_is_refused() {
     let example = ExampleCluster::initialized();
     let other = ExampleCluster::bare();
@@ -176,6 +183,7 @@ fn a_foreign_directory_is_refused() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_certificate_that_does_not_fit_its_key_is_named() {
     let example = ExampleCluster::initialized();
     let other = ExampleCluster::initialized();
@@ -187,6 +195,7 @@ fn a_certificate_that_does_not_fit_its_key_is_named() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_socket_path_that_is_too_long_is_named() {
     let example = ExampleCluster::initialized();
     let deep = example.dir.path().join("d".repeat(100));
@@ -199,6 +208,7 @@ fn a_socket_path_that_is_too_long_is_named() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn node_stops_on_request_while_bootstrapping() {
     let example = ExampleCluster::initialized();
     let mut alone = start(&example, 1);
@@ -212,6 +222,7 @@ fn node_stops_on_request_while_bootstrapping() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_example_configuration_works() {
     let example = ExampleCluster::initialized();
     let mut nodes: Vec<Process> = (1..=4).map(|id| start(&example, id)).collect();
@@ -246,6 +257,7 @@ fn the_example_configuration_works() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn shutdown_finishes_command_in_progress() {
     let registry = TestCluster::start(3, 0);
     let leader = registry.leader();
@@ -273,6 +285,7 @@ fn shutdown_finishes_command_in_progress() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn blocked_log_drops_and_counts_lines() {
     let mut registry = TestCluster::start(1, 0);
     registry.kill_dev();
@@ -291,6 +304,7 @@ fn blocked_log_drops_and_counts_lines() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn help_names_what_can_be_set() {
     for (arguments, words) in [
         (&["--help"][..], &["dev", "run", "RUST_LOG"][..]),
@@ -311,6 +325,7 @@ fn help_names_what_can_be_set() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn process_1_of_a_container_stops_during_its_start() {
     let as_process_1 = ["--user", "--map-root-user", "--pid", "--fork", "--kill-child"];
     if !Command::new("unshare").args(as_process_1).arg("true").status().is_ok_and(|status| status.success()) {
@@ -339,6 +354,7 @@ fn process_1_of_a_container_stops_during_its_start() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn dev_serves_again_after_its_example_domain_is_purged() {
     let mut registry = TestCluster::start(1, 0);
     // In the add grace period, a deletion purges at once.
@@ -351,6 +367,7 @@ fn dev_serves_again_after_its_example_domain_is_purged() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_last_command_before_a_stop_is_in_the_epp_log() {
     let mut registry = TestCluster::start(1, 0);
     registry.session(1, "alpha").register("last.example");

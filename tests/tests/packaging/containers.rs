@@ -5,6 +5,7 @@ use std::process::Command;
 use tests::{example_cluster::this_release, name_servers::are_installed, permit::Permit, process::printed};
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_compose_file_starts_a_cluster_that_restarts_on_the_volumes_of_kubernetes() {
     if !are_installed(&["python3", "curl", "dig", "dpkg-query", "ip", "pgrep"]) {
         return;

@@ -175,6 +175,7 @@ fn assert_secrets_private(root: &Path, package: &Path) {
 
 /// With 0 for either setting, journald applies its own limit.
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_unit_raises_the_rate_limit_of_journald() {
     let unit = include_str!("../../../packaging/namingo.service");
     let limits = Vec::from_iter(unit.lines().filter(|line| line.starts_with("LogRateLimit")));
@@ -182,6 +183,7 @@ fn the_unit_raises_the_rate_limit_of_journald() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_package_installs_works_and_is_removed() {
     if Command::new("dpkg-deb").arg("--version").output().is_err() {
         println!("SKIPPED: this is no Debian: no package can be made");
@@ -272,6 +274,7 @@ fn systemctl_calls(script: &str, action: &str, policy: u8) -> String {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_package_restarts_and_stops_the_node_only_if_the_policy_allows_it() {
     if !Path::new("/usr/bin/deb-systemd-invoke").exists() {
         return println!("SKIPPED: this is no Debian: there is no deb-systemd-invoke");

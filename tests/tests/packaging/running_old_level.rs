@@ -47,6 +47,7 @@ fn has_dpkg() -> bool {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn only_a_running_node_below_the_oldest_level_is_refused() {
     if !has_dpkg() {
         return;
@@ -73,6 +74,7 @@ fn only_a_running_node_below_the_oldest_level_is_refused() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_real_0_9_0_at_level_8_is_refused_and_goes_on_serving() {
     if !has_dpkg() || !is_built("0.8.0") || !is_built("0.9.0") {
         return;

@@ -33,6 +33,7 @@ impl Service {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_lasting_error_fails_the_start_with_the_usual_status() {
     let example = ExampleCluster::initialized();
     let config = example.variant(|text| text.replacen("role = \"voter\"", "role = \"boss\"", 1));
@@ -43,6 +44,7 @@ fn a_lasting_error_fails_the_start_with_the_usual_status() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_long_start_asks_for_more_time() {
     let example = ExampleCluster::bare();
     // Opening a pipe without a writer never ends.
@@ -52,6 +54,7 @@ fn a_long_start_asks_for_more_time() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_node_outlasts_a_late_mount_and_a_late_address_and_starts_without_a_quorum() {
     let example = ExampleCluster::initialized();
     // No machine has an address of TEST-NET-3.

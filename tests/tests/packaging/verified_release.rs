@@ -34,6 +34,7 @@ fn printed_commands(guide: &str, words: &str) -> String {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_list_of_components_is_valid_cyclonedx() {
     let Some(python) = python("cyclonedx") else { return };
     let list = || {
@@ -74,6 +75,7 @@ fn the_list_of_components_is_valid_cyclonedx() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_manuals_commands_accept_only_what_the_publisher_signed() {
     if !are_installed(&["ssh-keygen"]) {
         return;
@@ -103,6 +105,7 @@ fn the_manuals_commands_accept_only_what_the_publisher_signed() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_release_without_its_key_fails_before_any_work() {
     let dir = tempfile::tempdir().unwrap();
     // With `amd64=.`, even a faulty script starts no build.
@@ -114,6 +117,7 @@ fn a_release_without_its_key_fails_before_any_work() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_programs_need_at_most_glibc_2_34() {
     let glibc = Command::new("getconf").arg("GNU_LIBC_VERSION").output();
     if !glibc.is_ok_and(|glibc| printed(&glibc).trim() == "glibc 2.36") {

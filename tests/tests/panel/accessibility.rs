@@ -136,6 +136,7 @@ const ONE_OF_EACH_KIND: [&str; 12] = [
 const SIZES: [(&str, u32, bool); 2] = [("desktop", 1440, false), ("phone", 390, true)];
 
 #[tokio::test]
+#[ignore = "system test: run with tests/run --all"]
 async fn every_page_passes_axe() {
     let registry = billing::after_a_month();
     let Some(browser) = Browser::start(&registry, true).await else { return };

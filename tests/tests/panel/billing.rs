@@ -36,11 +36,13 @@ pub fn after_a_month() -> TestCluster {
 }
 
 #[tokio::test]
+#[ignore = "system test: run with tests/run --all"]
 async fn billing_tasks_work_with_scripts() {
     run_tasks(true).await;
 }
 
 #[tokio::test]
+#[ignore = "system test: run with tests/run --all"]
 async fn billing_tasks_work_without_scripts() {
     run_tasks(false).await;
 }

@@ -24,6 +24,7 @@ async fn act(browser: &Browser, action: &str) {
 }
 
 #[tokio::test]
+#[ignore = "system test: run with tests/run --all"]
 async fn a_public_report_takes_a_domain_out_of_the_zone_and_back() {
     let mut registry = TestCluster::start(1, 0);
     let Some(server) = MailServer::serve(&mut registry) else { return };
@@ -73,6 +74,7 @@ async fn a_public_report_takes_a_domain_out_of_the_zone_and_back() {
 }
 
 #[tokio::test]
+#[ignore = "system test: run with tests/run --all"]
 async fn forty_domains_go_on_hold_in_four_steps() {
     let registry = TestCluster::start(1, 0);
     let Some(browser) = Browser::start(&registry, true).await else { return };

@@ -4,6 +4,7 @@ use crate::panel::{browser_driver::Browser, http_client::Client};
 use tests::{epp_session::Session, test_cluster::TestCluster};
 
 #[tokio::test]
+#[ignore = "system test: run with tests/run --all"]
 async fn daily_tasks_take_few_clicks() {
     let registry = TestCluster::demo(1);
     let client = Client::new(&registry);

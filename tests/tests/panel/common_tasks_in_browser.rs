@@ -11,16 +11,19 @@ use tests::test_cluster::TestCluster;
 const FRAME: &str = r#"<renew><domain:renew xmlns:domain="urn:ietf:params:xml:ns:domain-1.0"><domain:name>example.test</domain:name><domain:curExpDate>2001-01-01</domain:curExpDate></domain:renew></renew>"#;
 
 #[tokio::test]
+#[ignore = "system test: run with tests/run --all"]
 async fn tasks_work_with_scripts() {
     run_tasks(true).await;
 }
 
 #[tokio::test]
+#[ignore = "system test: run with tests/run --all"]
 async fn tasks_work_without_scripts() {
     run_tasks(false).await;
 }
 
 #[tokio::test]
+#[ignore = "system test: run with tests/run --all"]
 async fn runs_a_drill() {
     let registry = TestCluster::start(3, 0);
     let Some(browser) = Browser::start(&registry, true).await else { return };

@@ -34,18 +34,21 @@ const SELECTORS: [&str; 7] = ["form", "as", "do", "only", "list", "kind", "tab"]
 const LOGIN_AGE_MAX: Duration = Duration::from_secs(60);
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn every_link_and_form_works_for_the_roles_of_a_registrar() {
     crawl(|role| test_support::by_size(role == Role::Owner, !role.is_staff()));
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn every_link_and_form_works_for_the_administrator() {
     crawl(|role| role == Role::Administrator);
 }
 
+/// CI runs `every_link_and_form_works_for_the_administrator` and `no_page_links_to_a_forbidden_action` instead.
 #[test]
-#[ignore = "full size"]
-fn every_link_and_form_works_for_the_other_staff() {
+#[ignore = "full size: run with tests/run --full-size"]
+fn full_size_every_link_and_form_works_for_the_other_staff() {
     crawl(|role| role.is_staff() && role != Role::Administrator);
 }
 

@@ -13,6 +13,7 @@ const CALM: &str = "Readiness checks as expected in a demo";
 const TASK: &str = "data-task=\"finding\"";
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn only_findings_that_the_demo_does_not_expect_are_a_task() {
     let registry = TestCluster::demo(1);
     let mut client = Client::new(&registry);

@@ -64,6 +64,7 @@ const ROLES: [(&str, usize, &[Screenshot]); 2] = [
 ];
 
 #[tokio::test]
+#[ignore = "system test: run with tests/run --all"]
 async fn login_links_lead_to_a_panel_without_empty_pages() {
     let registry = TestCluster::demo(1);
     registry.wait_logged("Ctrl-C");

@@ -31,6 +31,7 @@ fn link(server: &MailServer, subject: &str) -> String {
 }
 
 #[tokio::test]
+#[ignore = "system test: run with tests/run --all"]
 async fn disclosure_needs_two_approvers_the_link_and_the_code() {
     let mut registry = TestCluster::start(1, 0);
     let Some(server) = MailServer::serve(&mut registry) else { return };

@@ -10,6 +10,7 @@ fn year_of_expiry(registry: &TestCluster) -> u32 {
 }
 
 #[tokio::test]
+#[ignore = "system test: run with tests/run --all"]
 async fn form_survives_leader_failure() {
     let mut registry = TestCluster::start(3, 0);
     let Some(browser) = Browser::start(&registry, true).await else { return };

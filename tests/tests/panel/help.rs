@@ -23,6 +23,7 @@ fn help_links() -> Vec<String> {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn every_help_link_and_every_link_of_the_manual_has_its_target() {
     let registry = TestCluster::start(1, 0);
     admin_args(&registry, &["user", "add", "clerk", "--role", "support"]);

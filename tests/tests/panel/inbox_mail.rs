@@ -20,6 +20,7 @@ fn request_credit(client: &mut Client, amount: u32) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn an_approver_is_mailed_at_once_and_daily_until_they_turn_it_off() {
     let mut registry = TestCluster::start_with_fixed_clock(1, START);
     registry.speedup = "inbox-mail=10000";

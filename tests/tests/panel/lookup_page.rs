@@ -24,6 +24,7 @@ const PAGES: [(&str, &str, &str); 9] = [
 ];
 
 #[tokio::test]
+#[ignore = "system test: run with tests/run --all"]
 async fn the_lookup_page_is_accessible_on_an_edge_that_is_cut_off() {
     let mut registry = TestCluster::start(1, 1);
     let Some(mut browser) = Browser::start(&registry, true).await else { return };

@@ -128,6 +128,7 @@ fn english_words(piece: &str, users_texts: &[String]) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn histories_reviews_and_decided_requests_have_no_english() {
     let mut registry = TestCluster::demo(1);
     registry.stop();

@@ -69,6 +69,7 @@ async fn use_passkey(browser: &Browser, password: &str) -> bool {
 }
 
 #[tokio::test]
+#[ignore = "system test: run with tests/run --all"]
 async fn a_new_registrar_gets_in_and_back_in() {
     let mut registry = TestCluster::start(1, 0);
     let Some(server) = MailServer::serve(&mut registry) else { return };

@@ -32,9 +32,10 @@ fn fill(registry: &TestCluster, domains: usize) {
     }
 }
 
+/// CI runs `an_interrupted_renewal_continues_and_renews_each_domain_once` and `form_survives_leader_failure` instead.
 #[tokio::test]
-#[ignore = "full size"]
-async fn reads_the_newest_message_and_renews_a_whole_filter_once() {
+#[ignore = "full size: run with tests/run --full-size"]
+async fn full_size_reads_the_newest_message_and_renews_a_whole_filter_once() {
     let mut registry = TestCluster::start(3, 0);
     let Some(browser) = Browser::start(&registry, true).await else { return };
     let domains: usize = test_support::by_size(420, 5000);

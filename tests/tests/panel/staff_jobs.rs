@@ -10,9 +10,11 @@ use tests::{
 
 const ORDER: &str = "%PDF-1.4\n% Verfügung\r\n--\r\n%%EOF\n";
 
+/// CI runs `every_form_that_needs_approval_is_completed` and `each_role_completes_its_tasks_and_gets_no_others`
+/// instead.
 #[tokio::test]
-#[ignore = "full size"]
-async fn staff_move_a_domain_chase_an_invoice_and_carry_out_a_court_order() {
+#[ignore = "full size: run with tests/run --full-size"]
+async fn full_size_staff_move_a_domain_chase_an_invoice_and_carry_out_a_court_order() {
     let mut registry = TestCluster::start_with_fixed_clock(1, "2027-03-10T12:00:00Z");
     let Some(server) = MailServer::serve(&mut registry) else { return };
     let Some(staff) = Browser::start(&registry, true).await else { return };
@@ -49,6 +51,7 @@ async fn staff_move_a_domain_chase_an_invoice_and_carry_out_a_court_order() {
 }
 
 #[tokio::test]
+#[ignore = "system test: run with tests/run --all"]
 async fn two_administrators_open_a_priced_tld_with_one_approval() {
     let registry = TestCluster::start(1, 0);
     let Some(staff) = Browser::start(&registry, true).await else { return };

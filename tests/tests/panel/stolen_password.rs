@@ -142,6 +142,7 @@ fn hijack(registry: &TestCluster, api: &ApiClient, expected: &mut Delegations) {
 }
 
 #[tokio::test]
+#[ignore = "system test: run with tests/run --all"]
 async fn a_hijack_is_frozen_and_undone_in_twelve_clicks_with_one_approval() {
     if !are_installed(&["knotd", "kdig"]) {
         return;
@@ -203,6 +204,7 @@ async fn a_hijack_is_frozen_and_undone_in_twelve_clicks_with_one_approval() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_runbooks_commands_undo_the_demonstrations_incident() {
     let registry = TestCluster::demo_with_incident();
     registry.wait_logged("Ctrl-C");

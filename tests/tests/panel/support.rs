@@ -6,6 +6,7 @@ use tests::{admin_cli::admin, epp_session::Session, test_cluster::TestCluster};
 const WRONG_PASSWORD: &str = "old-Pass-2025";
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn shows_refused_logins_responses_and_sessions_of_other_nodes() {
     let mut registry = TestCluster::start(3, 0);
     let mut client = Client::new(&registry);

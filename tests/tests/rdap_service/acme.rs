@@ -117,6 +117,7 @@ fn configure(registry: &TestCluster) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn three_nodes_get_and_renew_certificates_for_one_name() {
     let mut registry = TestCluster::start(1, 2);
     let Some(_pebble) = Pebble::start(&registry) else { return };

@@ -154,6 +154,7 @@ fn serve(stream: impl Read + Write, authority: &Mutex<Authority>) -> io::Result<
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn renewal_follows_the_servers_window_and_its_retry_after() {
     let mut registry = TestCluster::start(1, 0);
     assert!(registry.stop());

@@ -10,6 +10,7 @@ use tests::{
 const START: &str = "2027-03-01T12:00:00Z";
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn an_edge_serves_the_drop_list_by_itself() {
     let mut registry = TestCluster::start_with_fixed_clock_and_edges(1, 1, START);
     let edge = base_url(&registry, 2);
@@ -40,6 +41,7 @@ fn an_edge_serves_the_drop_list_by_itself() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_drop_list_the_look_up_page_and_epp_agree_on_the_drop_fee() {
     let registry = TestCluster::start_with_fixed_clock(1, START);
     admin_args(&registry, &["billing", "account", "alpha", "EUR", "--limit", "1000.00"]);
@@ -74,6 +76,7 @@ fn the_drop_list_the_look_up_page_and_epp_agree_on_the_drop_fee() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_registrant_is_warned_and_gets_a_link_for_an_hour() {
     let mut registry = TestCluster::start_with_fixed_clock(1, START);
     let Some(server) = MailServer::serve(&mut registry) else { return };
@@ -125,6 +128,7 @@ fn the_registrant_is_warned_and_gets_a_link_for_an_hour() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn each_warning_says_who_can_help() {
     let mut registry = TestCluster::start_with_fixed_clock(1, START);
     let Some(server) = MailServer::serve(&mut registry) else { return };

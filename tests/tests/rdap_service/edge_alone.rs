@@ -25,6 +25,7 @@ fn registry() -> TestCluster {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn icann_cases_pass_at_an_edge_that_is_cut_off() {
     if TcpListener::bind("[::1]:0").is_err() {
         return println!("SKIPPED: this machine has no IPv6 loopback address");

@@ -24,6 +24,7 @@ fn registry() -> (TestCluster, String, String) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn whoisit_reads_every_kind_of_answer() {
     let Some(python) = python("whoisit") else { return };
     let (registry, roid, token) = registry();
@@ -37,6 +38,7 @@ fn whoisit_reads_every_kind_of_answer() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn icann_rdap_cli_reads_every_kind_of_answer() {
     let program = env::var_os("NAMINGO_RDAP_CLIENT").unwrap_or_else(|| "rdap".into());
     let home = tempfile::tempdir().unwrap();

@@ -11,6 +11,7 @@ const DISCLOSURE: &str = r#"[{ who = "authority", ground = "crime", fields = ["n
     { who = "authority", ground = "tax", fields = ["name"], people = 1, tell = "after" }]"#;
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_token_works_only_over_https_with_keys_and_cursors_work_everywhere() {
     let registry = TestCluster::start(1, 1);
     let voter = base_url(&registry, 1);
@@ -59,6 +60,7 @@ fn a_token_works_only_over_https_with_keys_and_cursors_work_everywhere() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_ground_discloses_and_the_form_forwards_a_message() {
     let mut registry = TestCluster::start(1, 0);
     let Some(server) = MailServer::serve(&mut registry) else { return };

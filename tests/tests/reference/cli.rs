@@ -69,6 +69,7 @@ fn sections(words: &[&str], global: &[&str]) -> String {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn cli_reference_is_current() {
     let generated = ["namingo-node", "namingo-admin"].map(|name| sections(&[name], &[])).concat();
     assert!(generated.contains("\n#### namingo-admin domain create\n"), "the subcommands were not found");

@@ -101,6 +101,7 @@ fn defaults(file: &ClusterFile) -> BTreeMap<String, String> {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn cluster_toml_reference_is_current() {
     let page = Page::read("cluster-toml.md");
     let defaults = defaults(&parse("", "").unwrap());

@@ -4,6 +4,7 @@ use super::{Page, table};
 use registry::auth::credential_table::{AccessKind, Revocation};
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn credentials_reference_is_current() {
     let list = |all: &[Revocation]| Vec::from_iter(all.iter().map(|it| it.as_str())).join(", ");
 

@@ -40,6 +40,7 @@ fn figure(text: &str) -> Option<u64> {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn documented_limits_equal_their_constants() {
     let page = Page::read("limits.md").text;
     let mut compared = 0;
@@ -59,6 +60,7 @@ fn documented_limits_equal_their_constants() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_epp_client_refuses_huge_files() {
     let registry = tests::test_cluster::TestCluster::start(1, 0);
     let big = registry.data_dir.join("big");

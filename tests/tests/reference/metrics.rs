@@ -26,6 +26,7 @@ fn row<'p>(page: &'p Page, name: &str) -> (String, Vec<&'p str>) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn metrics_reference_is_current() {
     let page = Page::read("metrics.md");
     let mut names = BTreeSet::new();
@@ -40,6 +41,7 @@ fn metrics_reference_is_current() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_node_exposes_the_documented_names_types_and_labels() {
     let page = Page::read("metrics.md");
     let cluster = TestCluster::start(1, 0);

@@ -4,6 +4,7 @@ use super::{Page, code, table};
 use registry::auth::{Permission, Role};
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn permissions_reference_is_current() {
     let page = Page::read("permissions.md");
     let rows = Permission::ALL.iter().map(|permission| {

@@ -4,6 +4,7 @@ use super::{Page, code, table};
 use registry::tld::{KEYS, Policy};
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn policy_reference_is_current() {
     let page = Page::read("policy.md");
     let rows = KEYS.iter().zip(Policy::for_new_tld().pairs()).map(|(key, (_, default))| {

@@ -4,6 +4,7 @@ use super::{Page, code, table};
 use registry::Refusal;
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn refusals_reference_is_current() {
     let mut all = Refusal::TEMPLATES.to_vec();
     all.sort_unstable();

@@ -4,6 +4,7 @@ use super::{Page, code, table};
 use serde_json::Value;
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn routes_are_current() {
     let document: Value = serde_json::from_str(registrar_api::openapi_json()).unwrap();
     let mut rows = Vec::new();

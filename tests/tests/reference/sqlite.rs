@@ -14,6 +14,7 @@ fn row(column: &ReportColumn) -> [String; 3] {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn sqlite_reference_is_current() {
     let mut generated = String::new();
     for declared in REPORT_TABLES {

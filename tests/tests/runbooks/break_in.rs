@@ -14,6 +14,7 @@ const NEW_CONFIG: &str = "new-ca.toml";
 const PASSWORD: &str = "a-long-pass-phrase";
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_runbook_for_a_break_in_ends_the_stolen_secrets() {
     let mut deployment = Deployment::bootstrap();
     let ada = deployment.json(&format!("{ADMIN} user add ada --role administrator --password {PASSWORD}"));
@@ -92,6 +93,7 @@ fn sign_in(panel: SocketAddr, totp: &TotpSecret, ahead_ms: i64) -> Option<Client
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_runbook_for_a_break_in_lists_every_credential_and_secret_file() {
     let (_, table) = include_str!("../../../docs/how-to/break-in.md").split_once("## Every secret").unwrap();
     let secrets: String = table.lines().filter_map(|row| row.split('|').nth(1)).collect();

@@ -10,6 +10,7 @@ const CONFIG: &str = "cluster.toml";
 const MOMENT: &str = "2026-12-31T02:49:32.263Z";
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn guides_show_what_a_failing_cluster_prints() {
     let mut deployment = Deployment::bootstrap();
     go_back_to_an_earlier_second(&mut deployment);

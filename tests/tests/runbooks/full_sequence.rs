@@ -76,6 +76,7 @@ fn backed_up(deployment: &mut Deployment, config: &str, load: WriteLoad) -> Vec<
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn runbooks_work_in_sequence_and_lose_no_domain() {
     let mut deployment = Deployment::bootstrap();
     // The guide lists two backups.

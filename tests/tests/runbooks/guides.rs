@@ -134,6 +134,7 @@ pub fn shown<const N: usize>(page: &str, heading: &str) -> [Step; N] {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_sample_belongs_to_the_command_before_it_and_is_not_run() {
     let page = "# Title\n\n1. Look:\n\n       first\n       second\n\n   ```text\n# one\n     two\n   ```\n\n    third\n";
     let found = parse(page);
@@ -144,6 +145,7 @@ fn a_sample_belongs_to_the_command_before_it_and_is_not_run() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_test_follows_every_runbook_and_every_section_with_a_sample() {
     let sources = [
         include_str!("mod.rs"),
@@ -169,6 +171,7 @@ fn a_test_follows_every_runbook_and_every_section_with_a_sample() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_test_compares_every_sample_of_a_routine_job() {
     let sources = [
         include_str!("routine_jobs.rs"),

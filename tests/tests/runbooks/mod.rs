@@ -30,6 +30,7 @@ fn members(deployment: &mut Deployment) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn runbooks_for_stolen_key_frozen_zone_drill_and_node_replacement() {
     let mut deployment = Deployment::bootstrap_with_bucket();
     if deployment.bucket.is_some() {

@@ -4,6 +4,7 @@ use super::guides::steps;
 use tests::test_cluster::{NEXT_RELEASE, TestCluster, program};
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_upgrade_guide_raises_the_feature_level() {
     let mut registry = TestCluster::start(3, 0);
     for step in steps("Upgrade") {

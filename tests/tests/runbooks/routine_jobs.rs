@@ -62,6 +62,7 @@ fn write_export(dir: &Path, more_domains: &str) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn findings_a_role_and_a_plan_look_as_in_the_guides() {
     let registry = TestCluster::start_with_fixed_clock(1, START);
     let [doctor] = shown("doctor.md", "Check that the registry is ready");
@@ -80,6 +81,7 @@ fn findings_a_role_and_a_plan_look_as_in_the_guides() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn draft_invoices_and_a_bank_statement_look_as_in_the_guides() {
     let registry = TestCluster::start_with_fixed_clock(1, START);
     admin(
@@ -104,6 +106,7 @@ fn draft_invoices_and_a_bank_statement_look_as_in_the_guides() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn an_import_and_its_zone_look_as_in_the_guides() {
     let registry = TestCluster::start_with_fixed_clock(1, START);
     let [dry_run, comparison] = shown("import-export.md", "Import");
@@ -140,6 +143,7 @@ fn an_import_and_its_zone_look_as_in_the_guides() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_move_stops_at_a_missing_delegation_as_in_the_guide() {
     let registry = TestCluster::start_with_fixed_clock(1, START);
     registry.set_policy("example", &[DNS]);

@@ -61,6 +61,7 @@ pub fn missing_line(sample: &[String], output: &str) -> Option<String> {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_wrong_sample_is_found() {
     let output = "cluster example (cf341eaa2d4c1ca537d594465a32f6c6): node 1 leads in term 5\n\n\
                   1*  voter  0.6.0  yes  2026-12-31T02:47:06.834Z  1906  serving  0 s\n\

@@ -33,6 +33,7 @@ fn price(sandbox: &TestCluster, name: &str) -> String {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_sandbox_takes_the_policy_of_production_and_neither_becomes_the_other() {
     let mut production = TestCluster::start(1, 0);
     let mut sandbox = TestCluster::sandbox(1);
@@ -82,6 +83,7 @@ fn a_sandbox_takes_the_policy_of_production_and_neither_becomes_the_other() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn mail_for_a_contact_needs_a_server_and_goes_to_its_sponsor() {
     let mut registry = TestCluster::sandbox(1);
     for (zone, key) in [("loss", "loss_warnings"), ("page", "registrant_page"), ("form", "contact_form")] {

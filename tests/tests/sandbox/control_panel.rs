@@ -19,6 +19,7 @@ fn press(client: &mut Client, trigger: &str, values: &[&str]) -> String {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn every_button_works_and_staff_see_the_checklist() {
     let registry = TestCluster::sandbox(1);
     let mut session = registry.session(1, "alpha");

@@ -23,6 +23,7 @@ fn code_blocks(language: &str) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn net_epp_and_pyepp_reach_a_purge_and_complete_the_checklist() {
     let (Some(perl), Some(python)) = (perl(), python("pyepp")) else { return };
     let voters = test_support::by_size(1, 3);
@@ -56,6 +57,7 @@ fn net_epp_and_pyepp_reach_a_purge_and_complete_the_checklist() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn samples_are_valid_and_bad_triggers_are_explained() {
     let registry = TestCluster::sandbox(1);
     // So the greeting offers the extension, and its sample is validated too.

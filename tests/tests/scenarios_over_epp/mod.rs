@@ -16,6 +16,7 @@ use runner::Runner;
 use std::collections::BTreeMap;
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn lifecycle_scenarios_pass_over_epp() {
     // CI takes every third. It runs all of them against the rules.
     let scenarios: Vec<_> = scenario_parser::all().into_iter().step_by(test_support::by_size(3, 1)).collect();

@@ -46,6 +46,7 @@ fn accepted_by_xmlsec(documents: &[String], ca: &Path) -> Option<usize> {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_facts_of_each_test_mark_are_read() {
     let Some(data) = super::pilot_files() else { return };
     let ca = authority(&data.join("icann-tmch-pilot.crt"));
@@ -60,6 +61,7 @@ fn the_facts_of_each_test_mark_are_read() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn each_fault_of_a_mark_has_its_reason() {
     use SignedMarkError::{
         Algorithm, Certificate, Id, Reference, Signature, TooLarge, UnexpectedContent, Xml,
@@ -97,6 +99,7 @@ fn each_fault_of_a_mark_has_its_reason() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn no_unsigned_bit_of_a_certificate_can_change() {
     let ca = authority(&Path::new(FOLDER).join("frames/launch-ca.crt"));
     let xml = own_mark();
@@ -116,6 +119,7 @@ fn no_unsigned_bit_of_a_certificate_can_change() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn wrapped_marks_are_refused_although_xmlsec_accepts_them() {
     let Some(data) = super::pilot_files() else { return };
     let ca = data.join("icann-tmch-pilot.crt");
@@ -217,6 +221,7 @@ fn assert_changes_are_safe(marks: &[String], ca_file: &Path) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_changed_test_mark_passes_only_with_its_signed_facts_and_if_xmlsec_agrees() {
     let Some(data) = super::pilot_files() else { return };
     let marks: Vec<String> = expected(&data).iter().map(|row| mark_xml(&data, &row.file)).collect();
@@ -224,6 +229,7 @@ fn a_changed_test_mark_passes_only_with_its_signed_facts_and_if_xmlsec_agrees() 
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_same_holds_for_a_mark_with_one_reference() {
     assert_changes_are_safe(&[own_mark()], &Path::new(FOLDER).join("frames/launch-ca.crt"));
 }

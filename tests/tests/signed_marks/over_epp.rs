@@ -23,6 +23,7 @@ struct Launch {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn icanns_test_files_and_cases_pass_in_sunrise_and_claims() {
     let Some(data) = super::pilot_files() else { return };
     let mut launch = Launch::start(data);

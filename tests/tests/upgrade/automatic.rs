@@ -49,6 +49,7 @@ fn restart(registry: &mut TestCluster) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_level_rises_after_seven_days_and_a_backup_unless_something_holds_it_up() {
     let _lock = released_data::lock();
     let mut registry = released_data::stopped("0.9.0");
@@ -106,6 +107,7 @@ fn the_level_rises_after_seven_days_and_a_backup_unless_something_holds_it_up() 
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_dry_run_names_what_a_raise_changes_and_an_old_file_is_warned_of() {
     let _lock = released_data::lock();
     let registry = released_data::release("0.3.0");
@@ -145,6 +147,7 @@ fn after_six_days() -> TestCluster {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_seven_days_begin_again_after_a_step_back() {
     let mut registry = after_six_days();
     registry.change_release(2, THIS_RELEASE);
@@ -162,6 +165,7 @@ fn the_seven_days_begin_again_after_a_step_back() {
 
 /// No node of this release sees that step, so the last release itself must end the wait.
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_single_server_that_went_back_to_the_last_release_waits_again() {
     if !is_built(LAST_RELEASE) {
         return;

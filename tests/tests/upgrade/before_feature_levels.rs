@@ -190,6 +190,7 @@ fn use_later_features(registry: &TestCluster) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn members_stopped_at_different_indexes_converge() {
     let _lock = lock();
     let mut registry = TestCluster::start_with_data(3, 1, |dir| unpack("cluster", dir));
@@ -207,6 +208,7 @@ fn members_stopped_at_different_indexes_converge() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_killed_node_keeps_what_was_only_in_its_log() {
     let _lock = lock();
     // `run` migrates with the old cluster.toml, and is killed as soon as the files are in place.

@@ -76,6 +76,7 @@ fn copy(dir: &Path) -> TempDir {
 
 /// Node 1 had applied everything with the old program. Node 2 was killed with every kind of command in its log alone.
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_log_of_a_killed_node_gives_the_state_that_the_old_program_wrote() {
     let dir = unpacked("cluster");
     let before = [1, 2].map(|node| header(copy(&data(&dir, node)).path()));
@@ -92,6 +93,7 @@ fn the_log_of_a_killed_node_gives_the_state_that_the_old_program_wrote() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn migrated_domains_keep_dates_tasks_counts_and_zone() {
     let dir = unpacked("cluster");
     migrate(&data(&dir, 2), 2);
@@ -129,6 +131,7 @@ fn migrated_domains_keep_dates_tasks_counts_and_zone() {
 
 /// A copy of the directory after a step is what a kill at that moment leaves.
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_migration_that_is_killed_at_any_step_loses_nothing() {
     let dir = unpacked("cluster");
     let data = data(&dir, 2);
@@ -180,6 +183,7 @@ fn assert_refused(dir: &TempDir, shape: &str, node: u64, words: &[&str]) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn voter_with_uncommitted_write_refuses_migration() {
     let dir = unpacked("cluster");
     fs::remove_dir_all(data(&dir, 2)).unwrap();
@@ -204,6 +208,7 @@ fn assert_altered_is_refused(words: &[&str], alter: impl FnOnce(&Path)) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn newer_data_is_refused_with_the_level_or_version_that_it_needs() {
     const LATER: Table<u8, u64> = Table::new(254, "later");
     let next = feature_level::NEWEST + 1;
@@ -226,6 +231,7 @@ fn newer_data_is_refused_with_the_level_or_version_that_it_needs() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn an_unknown_format_is_refused_with_the_levels_that_this_version_reads() {
     let known = format!("feature level {} or below", feature_level::NEWEST);
     assert_altered_is_refused(&[&known, "run the version that wrote it"], |data| {
@@ -237,6 +243,7 @@ fn an_unknown_format_is_refused_with_the_levels_that_this_version_reads() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn recover_changes_no_data_that_needs_a_migration() {
     let dir = unpacked("single");
     let config = fs::read_to_string(dir.path().join("cluster.toml")).unwrap();

@@ -73,6 +73,7 @@ fn assert_restores(cluster: &mut WanCluster, (instant, digest): &(String, Value)
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_rolling_upgrade_with_a_distant_standby_and_edge_loses_nothing() {
     if !is_built(LAST_RELEASE) {
         return;

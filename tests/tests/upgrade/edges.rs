@@ -50,6 +50,7 @@ fn raise_and_check(registry: &mut TestCluster, edge: u64) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_raise_removes_the_private_data_from_an_edge_of_level_9_while_it_serves() {
     let _lock = released_data::lock();
     let mut registry = released_data::release(RELEASE);
@@ -58,6 +59,7 @@ fn the_raise_removes_the_private_data_from_an_edge_of_level_9_while_it_serves() 
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn an_edge_of_the_real_0_9_0_keeps_nothing_private() {
     if !is_built(RELEASE) {
         return;

@@ -51,6 +51,7 @@ fn start_repair(registry: &TestCluster, node: u64) -> Process {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn indexes_are_built_under_writes_transfers_and_a_killed_leader() {
     let mut registry = TestCluster::start(3, 0);
     assert_eq!(registry.equal_members(1).0, 3);

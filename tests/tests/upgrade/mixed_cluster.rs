@@ -157,6 +157,7 @@ fn assert_statements_are_read(registry: &TestCluster, mix: &Mix) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn writes_are_forwarded_and_reads_are_fresh_while_a_node_goes_forward_and_back() {
     with_both_mixes(|registry, mix, load| {
         assert_full_reports_work(registry, mix);
@@ -176,6 +177,7 @@ fn writes_are_forwarded_and_reads_are_fresh_while_a_node_goes_forward_and_back()
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_rolling_upgrade_under_writes_loses_nothing_with_a_step_back_before_the_raise() {
     if !is_built(LAST_RELEASE) {
         return;
@@ -238,6 +240,7 @@ fn fail_over(registry: &mut TestCluster) -> Option<u64> {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn hand_over_and_fast_failover_elect_the_chosen_node_in_the_next_term() {
     with_both_mixes(|registry, _, _| {
         assert!((0..ATTEMPTS).any(|_| hands_over_in_the_next_term(registry)), "{}", registry.log());
@@ -260,6 +263,7 @@ fn add_voter(registry: &mut TestCluster, node: u64, like: u64, path: &Path) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn voters_are_added_and_removed_while_the_leader_changes() {
     with_both_mixes(|registry, mix, load| {
         make_leader(registry, 1);
@@ -287,6 +291,7 @@ fn voters_are_added_and_removed_while_the_leader_changes() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_snapshot_and_a_repair_come_from_the_other_release() {
     with_both_mixes(|registry, mix, load| {
         make_leader(registry, 1);
@@ -322,6 +327,7 @@ fn a_snapshot_and_a_repair_come_from_the_other_release() {
 
 /// A single voter has no peer that could hide a file that it can't read.
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_last_release_opens_and_scrubs_todays_state_file_after_a_stop_and_after_a_kill() {
     if !is_built(LAST_RELEASE) {
         return;
@@ -351,6 +357,7 @@ fn the_last_release_opens_and_scrubs_todays_state_file_after_a_stop_and_after_a_
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_trace_covers_the_nodes_of_the_last_release_and_a_drill_waits_for_their_upgrade() {
     if !is_built(LAST_RELEASE) {
         return;
@@ -371,6 +378,7 @@ fn a_trace_covers_the_nodes_of_the_last_release_and_a_drill_waits_for_their_upgr
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_epp_log_of_the_last_release_is_searched_by_time() {
     if !is_built(LAST_RELEASE) {
         return;
@@ -389,6 +397,7 @@ fn the_epp_log_of_the_last_release_is_searched_by_time() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_deposit_and_the_openpgp_keys_of_the_last_release_still_work() {
     if !is_built(LAST_RELEASE) {
         return;

@@ -39,6 +39,7 @@ fn assert_equal(registry: &TestCluster, members: usize) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn upgrade_loses_nothing_and_rolls_back_until_level_is_raised() {
     let _lock = released_data::lock();
     let mut registry = released_data::last_release();
@@ -83,9 +84,10 @@ fn upgrade_loses_nothing_and_rolls_back_until_level_is_raised() {
     assert_equal(&registry, 4);
 }
 
+/// CI runs `upgrade_loses_nothing_and_rolls_back_until_level_is_raised` instead.
 #[test]
-#[ignore = "full size"]
-fn a_restored_cluster_upgrades_under_writes_like_a_new_one() {
+#[ignore = "full size: run with tests/run --full-size"]
+fn full_size_a_restored_cluster_upgrades_under_writes_like_a_new_one() {
     on_new_and_restored(3, |mut registry| {
         let load = WriteLoad::with_pause(&registry, 3, "upgraded", Duration::from_millis(50));
         for node in 1..=3 {
@@ -101,12 +103,14 @@ fn a_restored_cluster_upgrades_under_writes_like_a_new_one() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_new_cluster_needs_no_upgrade() {
     let output = TestCluster::start(1, 0).admin(1, &["cluster", "upgrade"]);
     assert!(output.contains(&format!("uses feature level {NEWEST}.")), "{output}");
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn nodes_move_to_other_addresses_and_names() {
     let mut registry = TestCluster::start(3, 0);
     assert_eq!(registry.session(1, "alpha").create("before.example").unwrap().code, 1000);

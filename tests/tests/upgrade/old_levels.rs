@@ -65,6 +65,7 @@ fn assert_has_written(registry: &TestCluster, answers: &Value) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_killed_node_of_each_level_starts_whole_and_rises() {
     let _lock = released_data::lock();
     for level in LEVELS {
@@ -85,6 +86,7 @@ fn the_killed_node_of_each_level_starts_whole_and_rises() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_killed_node_of_each_level_is_recovered_whole_and_rises() {
     for level in LEVELS {
         let dir = TempDir::new().unwrap();
@@ -97,6 +99,7 @@ fn the_killed_node_of_each_level_is_recovered_whole_and_rises() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_archive_of_each_level_is_restored_to_each_second_and_rises() {
     for level in LEVELS {
         let dir = TempDir::new().unwrap();
@@ -117,6 +120,7 @@ fn the_archive_of_each_level_is_restored_to_each_second_and_rises() {
 
 /// A new cluster that got its level in the recovery takes writes, and makes a backup that can be restored.
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_cluster_that_rose_in_its_recovery_works() {
     for level in if is_full_size() { &LEVELS[..] } else { &LEVELS[1..2] } {
         let dir = TempDir::new().unwrap();
@@ -137,6 +141,7 @@ fn a_cluster_that_rose_in_its_recovery_works() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn below_the_oldest_level_a_node_serves_nobody_and_a_majority_raises_it() {
     let _lock = released_data::lock();
     let mut registry = released_data::stopped("0.8.0");
@@ -175,6 +180,7 @@ fn log_end(registry: &TestCluster, node: u64) -> Option<u64> {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn three_voters_of_0_8_0_that_stopped_at_different_entries_lose_nothing() {
     if !is_built("0.8.0") {
         return;
@@ -206,6 +212,7 @@ fn three_voters_of_0_8_0_that_stopped_at_different_entries_lose_nothing() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_raise_waits_for_a_voter_of_0_8_0_until_it_is_stopped() {
     if !is_built("0.8.0") {
         return;

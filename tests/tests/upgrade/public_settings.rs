@@ -68,6 +68,7 @@ fn raise_and_check(registry: &mut TestCluster, edge: u64) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_cluster_of_level_9_keeps_its_terms_and_limits() {
     let _lock = released_data::lock();
     let mut registry = released_data::release(RELEASE);
@@ -78,6 +79,7 @@ fn a_cluster_of_level_9_keeps_its_terms_and_limits() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_cluster_of_the_real_0_9_0_keeps_its_terms_and_limits() {
     if !is_built(RELEASE) {
         return;

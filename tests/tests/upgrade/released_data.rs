@@ -216,6 +216,7 @@ pub fn assert_contains(new: &Value, old: &Value, path: &str) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn data_of_each_release_still_opens() {
     let _lock = lock();
     let mut archives = archives();
@@ -452,8 +453,11 @@ fn raise_alarm(registry: &TestCluster, registrar: &str) {
 
 /// Writes the files of this version.
 #[test]
-#[ignore = "run by tests/scripts/record-release"]
-fn keep() {
+#[ignore = "on request: see docs/how-to/testing.md"]
+fn on_request_keep() {
+    if !test_support::is_recording_release() {
+        return;
+    }
     let mut registry = TestCluster::start_with_fixed_clock_and_edges(3, 1, START);
     let dir = tempfile::tempdir().unwrap();
     FILES.iter().for_each(|(name, text)| fs::write(dir.path().join(name), text).unwrap());

@@ -42,6 +42,7 @@ fn store_in_clear(registry: &TestCluster, url: &str) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_stored_webhook_url_is_sealed_and_still_called_whole() {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let url = format!("http://{}/hook?key=Marker", listener.local_addr().unwrap());

@@ -9,6 +9,7 @@ use std::{
 use tests::{calendar::date_in_years, epp_session::Session, test_cluster::TestCluster, text::assert_has};
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn every_command_reads_the_same_forms() {
     let registry = TestCluster::start(1, 0);
     let mut staff = PanelUser::new(&registry, "staff");
@@ -57,6 +58,7 @@ fn every_command_reads_the_same_forms() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn info_has_the_valid_form_of_an_imported_contact() {
     let registry = TestCluster::start(1, 0);
     let folder = tempfile::TempDir::new().unwrap();
@@ -91,6 +93,7 @@ fn imports_whole_ds_records(registry: &TestCluster) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_certificate_is_accepted_only_if_it_can_log_in() {
     if Command::new("openssl").arg("version").output().is_err() {
         return test_support::not_installed("openssl");
@@ -162,6 +165,7 @@ fn a_certificate_is_accepted_only_if_it_can_log_in() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 #[should_panic(expected = r#"["billing", "acount", "alpha", "EUR"] failed at node 1"#)]
 fn a_misspelt_command_fails_the_test() {
     TestCluster::start(1, 0).admin(1, &["billing", "acount", "alpha", "EUR"]);

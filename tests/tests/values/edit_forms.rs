@@ -92,6 +92,7 @@ fn state(registry: &TestCluster, session: &mut Session, object: &Object) -> Stri
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn forms_follow_statuses_and_policies() {
     let registry = TestCluster::start(1, 0);
     let mut session = registry.session(1, "alpha");

@@ -15,6 +15,7 @@ use tests::{
 };
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn every_way_in_accepts_the_same_objects_and_forms_keep_them() {
     let registry = TestCluster::start(1, 0);
     let seed = test_support::seed();

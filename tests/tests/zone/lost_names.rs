@@ -64,6 +64,7 @@ fn with_writes(registry: &TestCluster, what: &str, date: &str, work: impl FnOnce
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_pause_keeps_expired_names_in_the_zone_and_writes_go_on() {
     let count = by_size(300, 500_000);
     let registry = TestCluster::start_with_fixed_clock(1, "2027-03-01T12:00:00Z");
@@ -99,6 +100,7 @@ fn a_pause_keeps_expired_names_in_the_zone_and_writes_go_on() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_plan_and_doctor_report_own_names() {
     let registry = TestCluster::start(1, 0);
     registry.session(1, "beta").register("nic.example");
@@ -128,6 +130,7 @@ fn the_plan_and_doctor_report_own_names() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_server_that_lacks_a_third_is_reported_and_a_correct_one_is_not() {
     if !are_installed(&["nsd", "kdig"]) {
         return;

@@ -35,6 +35,7 @@ fn wait_resolves(server: &NameServer, name: &str) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn resolves_at_knot_nsd_and_bind_across_leader_crash() {
     if !are_installed(&["nsd", "named", "knotd", "kdig"]) {
         return;
@@ -86,6 +87,7 @@ fn resolves_at_knot_nsd_and_bind_across_leader_crash() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn catalog_zone_provisions_new_zones() {
     if !are_installed(&["named", "knotd", "kdig"]) {
         return;
@@ -112,6 +114,7 @@ fn catalog_zone_provisions_new_zones() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn interrupted_zone_transfer_keeps_old_zone() {
     if !are_installed(&["named", "knotd", "kdig"]) {
         return;
@@ -162,6 +165,7 @@ fn interrupted_zone_transfer_keeps_old_zone() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn badly_signed_zone_is_not_distributed() {
     if !are_installed(&["nsd", "named", "knotd", "kdig"]) {
         return;
@@ -229,6 +233,7 @@ fn is_current(server: &serde_json::Value) -> bool {
 
 /// Without a NOTIFY, Knot would wait for the SOA refresh of 15 minutes.
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_signer_gets_every_change_although_its_serial_is_ahead_or_it_was_away() {
     if !are_installed(&["knotd", "kdig"]) {
         return;
@@ -286,6 +291,7 @@ fn a_signer_gets_every_change_although_its_serial_is_ahead_or_it_was_away() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_server_with_the_serial_of_the_former_registry_gets_a_hint_that_works() {
     if !are_installed(&["knotd", "kdig"]) {
         return;

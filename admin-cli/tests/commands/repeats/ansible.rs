@@ -26,6 +26,7 @@ async fn play(node: &Node, options: &[&str]) -> Vec<String> {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_play_reports_exactly_what_it_changes() {
     if !Path::new(ANSIBLE).exists() {
         return test_support::not_installed("ansible-playbook");

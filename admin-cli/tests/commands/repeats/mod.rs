@@ -22,6 +22,7 @@ async fn refusal(node: &Node, line: &str) -> String {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_repeat_gets_the_number_that_waits_and_then_needs_no_approval() {
     let node = Node::start().await;
     as_root(&node, "tld create example --minimum-data").await;
@@ -52,6 +53,7 @@ async fn a_repeat_gets_the_number_that_waits_and_then_needs_no_approval() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn simultaneous_requests_get_one_number() {
     let node = Node::start().await;
     let operator = Administrator::of(&node).await;
@@ -64,6 +66,7 @@ async fn simultaneous_requests_get_one_number() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_request_that_differs_or_is_outdated_gets_a_new_number() {
     let node = Node::start().await;
     node.create_registrars(&["alpha"]).await;
@@ -76,6 +79,7 @@ async fn a_request_that_differs_or_is_outdated_gets_a_new_number() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn no_reply_tells_whether_a_password_is_right() {
     let node = Node::start().await;
     let create = "registrar create alpha --name Alpha --password";
@@ -96,6 +100,7 @@ async fn no_reply_tells_whether_a_password_is_right() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn whoever_may_not_read_a_value_cannot_confirm_a_guess() {
     let node = Node::start().await;
     node.create_registrars(&["alpha"]).await;
@@ -113,6 +118,7 @@ async fn whoever_may_not_read_a_value_cannot_confirm_a_guess() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn what_only_resembles_a_repeat_is_refused_or_written() {
     let node = Node::start().await;
     node.create_registrars(&["alpha", "beta"]).await;
@@ -147,6 +153,7 @@ async fn what_only_resembles_a_repeat_is_refused_or_written() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_repeated_step_of_a_case_says_that_its_text_is_not_stored() {
     let node = Node::start().await;
     node.create_registrars(&["alpha"]).await;
@@ -162,6 +169,7 @@ async fn a_repeated_step_of_a_case_says_that_its_text_is_not_stored() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_registrar_is_onboarded_after_its_create_and_again_with_other_values() {
     let node = Node::start().await;
     as_root(&node, "registrar create alpha --name Alpha").await;
@@ -180,6 +188,7 @@ async fn a_registrar_is_onboarded_after_its_create_and_again_with_other_values()
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn another_secret_for_a_provider_is_refused_rather_than_called_up_to_date() {
     let node = Node::start().await;
     let directory = tempfile::tempdir().unwrap();

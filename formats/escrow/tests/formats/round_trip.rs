@@ -289,6 +289,7 @@ fn samples() -> Vec<ObjectRecord> {
 }
 
 #[test]
+#[ignore = "needs outside programs: run tests/install, then tests/run --all"]
 fn the_schemas_accept_what_is_written() {
     let Some(schema) = test_support::csv_escrow_schema() else { return };
     for format in [DataFormat::XmlDeposit, DataFormat::CsvDeposit] {

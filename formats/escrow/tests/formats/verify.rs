@@ -99,6 +99,7 @@ fn a_missing_host_and_a_wrong_count_are_named() {
 
 /// Each line of the sample is removed, repeated, swapped with the next, and given other values.
 #[test]
+#[ignore = "needs outside programs: run tests/install, then tests/run --all"]
 fn the_schema_check_agrees_with_libxml2() {
     let Some(schema) = test_support::escrow_schema() else { return };
     let folder = tempfile::tempdir().unwrap();

@@ -28,6 +28,7 @@ fn read(invoice: &Invoice) -> Option<(tempfile::TempDir, String)> {
 }
 
 #[test]
+#[ignore = "needs outside programs: run tests/install, then tests/run --all"]
 fn an_invoice_says_how_to_pay_in_words_and_in_its_code() {
     let mut invoice = Invoice { payable: 1000, ..invoice(TaxTreatment::Standard, false) };
     invoice.buyer.name = "Ελληνικά Ονόματα, Українські домени, Łódź".into();
@@ -61,6 +62,7 @@ fn an_invoice_says_how_to_pay_in_words_and_in_its_code() {
 }
 
 #[test]
+#[ignore = "needs outside programs: run tests/install, then tests/run --all"]
 fn every_kind_of_document_has_its_total_and_asks_only_for_what_is_payable() {
     for (name, invoice) in all() {
         let Some((_, text)) = read(&invoice) else { return };
@@ -87,6 +89,7 @@ fn every_kind_of_document_has_its_total_and_asks_only_for_what_is_payable() {
 }
 
 #[test]
+#[ignore = "needs outside programs: run tests/install, then tests/run --all"]
 fn long_invoices_continue_on_further_pages() {
     let mut invoice = Invoice { payable: 1000, ..invoice(TaxTreatment::Standard, false) };
     invoice.buyer.name = "W".repeat(250) + "\u{1}株式";
@@ -114,6 +117,7 @@ fn all_languages_have_the_same_texts() {
 }
 
 #[test]
+#[ignore = "needs outside programs: run tests/install, then tests/run --all"]
 fn a_fallback_font_shows_other_scripts_joined_and_in_their_direction() {
     let mut invoice = invoice(TaxTreatment::Standard, false);
     invoice.buyer.name = "شركة نطاق".into();

@@ -28,6 +28,7 @@ fn pending(harness: &Harness) -> usize {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_rejection_needs_a_reason_which_its_author_reads() {
     let harness = with_deletions(&["one.example"]);
     let refused = harness.post(APPROVER, "/approvals/1", &[("say", "refuse"), ("reason", " ")]).await;
@@ -44,6 +45,7 @@ async fn a_rejection_needs_a_reason_which_its_author_reads() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_withdrawal_is_no_rejection() {
     let harness = with_deletions(&["one.example"]);
     assert_eq!(harness.post(AUTHOR, "/approvals/1", &[("say", "refuse")]).await.status, 303);
@@ -51,6 +53,7 @@ async fn a_withdrawal_is_no_rejection() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn an_object_shows_staff_its_waiting_requests() {
     let harness = with_deletions(&["one.example"]);
     let review = harness.post(AUTHOR, "/registrars/beta/suspend", &[("reason", "unpaid")]).await;
@@ -66,6 +69,7 @@ async fn an_object_shows_staff_its_waiting_requests() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn each_decision_on_a_batch_says_what_it_covers() {
     let harness = with_deletions(&["one.example", "two.example", "three.example"]);
     let page = harness.get(APPROVER, "/approvals/1").await;

@@ -28,6 +28,7 @@ async fn submit_and_confirm(
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn overruling_a_registrar_needs_approval() {
     let harness = Harness::new();
     let user_name = "administrator";
@@ -63,6 +64,7 @@ async fn overruling_a_registrar_needs_approval() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_request_has_the_title_of_the_action_that_its_author_chose() {
     let harness = Harness::new();
     harness.operate(add_user("second", Role::Administrator, None));
@@ -83,6 +85,7 @@ async fn a_request_has_the_title_of_the_action_that_its_author_chose() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn an_approved_reset_keeps_its_title_and_its_words() {
     let harness = Harness::new();
     harness.operate(add_user("second", Role::Administrator, None));
@@ -97,6 +100,7 @@ async fn an_approved_reset_keeps_its_title_and_its_words() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn sole_administrator_deletes_a_mistyped_registrar_and_tld() {
     let harness = Harness::new();
     let user_name = "administrator";
@@ -123,6 +127,7 @@ async fn sole_administrator_deletes_a_mistyped_registrar_and_tld() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn bulk_action_is_approved_with_one_decision() {
     let harness = Harness::new();
     let names: Vec<String> = (0..101).map(|n| format!("spam-{n}.example")).collect();
@@ -153,6 +158,7 @@ async fn bulk_action_is_approved_with_one_decision() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn approver_sees_effects_beyond_object_fields() {
     let harness = Harness::new();
     let currency = Currency::parse("EUR").unwrap();
@@ -189,6 +195,7 @@ async fn approver_sees_effects_beyond_object_fields() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn requester_account_is_opened_and_closed() {
     let harness = Harness::new();
     let account = || disclosure::find_account(&harness.view(), "police").unwrap().unwrap();
@@ -217,6 +224,7 @@ async fn requester_account_is_opened_and_closed() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn attestations_are_accepted_and_revoked() {
     let harness = Harness::new();
     let attests = || harness.registrar("alpha").1.attests;
@@ -236,6 +244,7 @@ async fn attestations_are_accepted_and_revoked() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn status_tolerance_is_turned_on_and_off() {
     let harness = Harness::new();
     for (word, is_on, text) in [("tolerant", true, "may add a status"), ("strict", false, "gets an error")] {
@@ -252,6 +261,7 @@ async fn status_tolerance_is_turned_on_and_off() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn bulk_holds_count_towards_the_daily_limit() {
     let harness = Harness::new();
     let names: Vec<String> = (0..101).map(|n| format!("spam-{n}.example")).collect();

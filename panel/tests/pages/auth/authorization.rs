@@ -76,6 +76,7 @@ fn targets(page: &TestResponse) -> BTreeSet<(&'static str, String)> {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn every_page_checks_permission_and_tenant() {
     let harness = Harness::new();
     for role in Role::ALL {
@@ -117,6 +118,7 @@ async fn every_page_checks_permission_and_tenant() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn no_page_links_to_a_forbidden_action() {
     let harness = Harness::new();
     for role in Role::ALL {
@@ -151,6 +153,7 @@ async fn no_page_links_to_a_forbidden_action() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn registrar_cannot_change_objects_of_another() {
     let harness = Harness::new();
     let before = harness.index();
@@ -166,6 +169,7 @@ async fn registrar_cannot_change_objects_of_another() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn anonymous_visitor_is_redirected_to_login() {
     let harness = Harness::new();
     let is_closed = |route: &&Route| {
@@ -182,6 +186,7 @@ async fn anonymous_visitor_is_redirected_to_login() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_errors_of_the_router_have_security_headers_too() {
     let harness = Harness::new();
     for (method, path) in [("PUT", "/domains"), ("GET", "/static/%FF/panel.css"), ("POST", "/service/answer")]
@@ -195,6 +200,7 @@ async fn the_errors_of_the_router_have_security_headers_too() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn every_response_has_security_headers() {
     let harness = Harness::new();
     for path in ["/", "/login", "/nowhere", "/domains", "/domains?as=csv", "/static/x/panel.css"] {
@@ -210,6 +216,7 @@ async fn every_response_has_security_headers() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_role_changes_what_its_users_see() {
     let harness = Harness::new();
     assert_eq!(harness.get("read-only", "/journal").await.status, 403);
@@ -224,6 +231,7 @@ async fn a_role_changes_what_its_users_see() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn an_account_for_bounces_sees_no_approvals() {
     let harness = Harness::new();
     let role = registry::auth::role_by_name(&harness.view(), "bounces").unwrap().unwrap();

@@ -124,6 +124,7 @@ async fn records(harness: &Harness, names: &[String]) -> Records {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_joint_approval_is_its_single_approvals() {
     use CommandKind::*;
     for kind in
@@ -149,6 +150,7 @@ async fn a_joint_approval_is_its_single_approvals() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_joint_review_has_the_author_the_reason_and_a_waived_fee() {
     let (harness, _) = with_requests(CommandKind::DomainRenew);
     let review = joint_review(&harness).await;

@@ -10,6 +10,7 @@ const STAFF: &str = "administrator";
 const REASON: [(&str, &str); 1] = [("reason", "left")];
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_leaver_can_stop_neither_suspension_nor_removal() {
     let harness = Harness::new();
     harness.operate(add_user("leaver", Role::Administrator, None));
@@ -37,6 +38,7 @@ async fn a_leaver_can_stop_neither_suspension_nor_removal() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_removal_lists_what_still_works_with_a_page_or_a_command() {
     let harness = Harness::new();
     let access = registry::registrar::AccessChange {

@@ -26,6 +26,7 @@ pub fn with_password(harness: &Harness, name: &str) {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn login_needs_password_and_unused_code() {
     let harness = Harness::new();
     with_password(&harness, "support");
@@ -53,6 +54,7 @@ async fn login_needs_password_and_unused_code() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn step_up_returns_to_the_protected_page() {
     let harness = Harness::new();
     with_password(&harness, "operator");
@@ -82,6 +84,7 @@ async fn step_up_returns_to_the_protected_page() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn logout_ends_the_session() {
     let harness = Harness::new();
     assert_eq!(harness.get("support", "/domains").await.status, 200);
@@ -90,6 +93,7 @@ async fn logout_ends_the_session() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn cross_site_post_is_rejected() {
     let harness = Harness::new();
     let index = harness.index();
@@ -102,6 +106,7 @@ async fn cross_site_post_is_rejected() {
 }
 
 #[tokio::test(start_paused = true)]
+#[ignore = "slow: run with tests/run --all"]
 async fn concurrent_login_attempts_are_throttled() {
     let harness = Harness::new();
     with_password(&harness, "operator");
@@ -119,6 +124,7 @@ async fn concurrent_login_attempts_are_throttled() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_node_with_a_wrong_clock_is_unavailable_and_ends_no_session() {
     let harness = Harness::new();
     for (is_wrong, status) in [(true, 503), (false, 200)] {
@@ -132,6 +138,7 @@ async fn a_node_with_a_wrong_clock_is_unavailable_and_ends_no_session() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_node_that_is_out_of_date_says_so_and_ends_no_session() {
     let harness = Harness::new();
     // Time passes, but no entry arrives.
@@ -158,11 +165,13 @@ async fn a_node_that_is_out_of_date_says_so_and_ends_no_session() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn login_never_redirects_to_another_site() {
     assert_eq!(Harness::new().get("support", "/login?to=/%09/evil.example").await.location, "/");
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn an_approval_is_granted_with_the_second_factor() {
     let harness = Harness::new();
     with_password(&harness, "finance");
@@ -190,6 +199,7 @@ async fn an_approval_is_granted_with_the_second_factor() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn staff_need_step_up_for_bulk_actions() {
     let harness = Harness::new();
     with_password(&harness, "abuse");
@@ -218,6 +228,7 @@ async fn staff_need_step_up_for_bulk_actions() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn login_link_needs_the_key_and_a_local_client() {
     let link = panel::login_link("support", "secret");
     let mut demo = Harness::with_memory(panel::PanelMemory::with_login_links("secret"));
@@ -251,6 +262,7 @@ async fn sign_in(harness: &Harness, password: &str, code: &str) -> TestResponse 
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn administrators_and_the_user_see_that_codes_are_refused() {
     let harness = Harness::new();
     with_password(&harness, "support");
@@ -282,6 +294,7 @@ async fn administrators_and_the_user_see_that_codes_are_refused() {
 }
 
 #[tokio::test(start_paused = true)]
+#[ignore = "slow: run with tests/run --all"]
 async fn wrong_codes_count_only_after_the_right_password_and_the_answer_never_tells() {
     let harness = Harness::new();
     with_password(&harness, "support");

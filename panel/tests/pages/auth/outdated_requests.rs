@@ -37,6 +37,7 @@ fn with_closed_tld() -> Harness {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_second_request_for_a_tld_is_sent_again_and_keeps_the_first() {
     let harness = with_closed_tld();
     let mut prices = vec![("currency", "EUR"), ("from", "2026-01-01")];
@@ -71,6 +72,7 @@ async fn a_second_request_for_a_tld_is_sent_again_and_keeps_the_first() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_key_that_a_colleague_has_changed_opens_its_form() {
     let harness = with_closed_tld();
     request(&harness, "rules", &[("add_grace_days", "3")]).await;
@@ -91,6 +93,7 @@ async fn a_key_that_a_colleague_has_changed_opens_its_form() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_second_promotion_is_added_to_the_first() {
     let harness = with_shop();
     let author = harness.user(AUTHOR).actor("a campaign");
@@ -115,6 +118,7 @@ async fn a_second_promotion_is_added_to_the_first() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_change_of_a_domain_is_sent_again() {
     let harness = Harness::new();
     let lock = "/domains/alpha-name.test/lock";
@@ -134,6 +138,7 @@ async fn a_change_of_a_domain_is_sent_again() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_request_for_a_list_that_has_changed_is_not_sent_again() {
     let harness = Harness::new();
     for (user, servers) in [

@@ -80,6 +80,7 @@ async fn post(harness: &Harness, cookie: &str, path: &str, body: &str) -> TestRe
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn own_credentials_need_the_password_and_a_recent_second_factor() {
     let harness = Harness::new();
     let (session, code) = onboard(&harness).await;
@@ -117,6 +118,7 @@ async fn own_credentials_need_the_password_and_a_recent_second_factor() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_chosen_language_beats_that_of_the_browser() {
     let harness = Harness::new();
     for (choice, expected) in [("auto", "fr"), ("de", "de"), ("en", "en"), ("auto", "fr")] {
@@ -129,6 +131,7 @@ async fn the_chosen_language_beats_that_of_the_browser() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_reset_request_reveals_nothing_and_is_limited() {
     let harness = Harness::new();
     let ask = async |name: &str| harness.post("", "/login/forgot", &[("name", name)]).await;
@@ -141,6 +144,7 @@ async fn a_reset_request_reveals_nothing_and_is_limited() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn an_owner_sees_where_an_invitation_would_go_and_can_remove_that_address() {
     let harness = Harness::new();
     let (thief, _) = onboard(&harness).await;
@@ -158,6 +162,7 @@ async fn an_owner_sees_where_an_invitation_would_go_and_can_remove_that_address(
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_taken_username_is_only_called_not_available() {
     let harness = Harness::new();
     let refused =
@@ -167,6 +172,7 @@ async fn a_taken_username_is_only_called_not_available() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn an_invitation_preselects_no_role_and_describes_each() {
     let harness = Harness::new();
     for (user, role) in [("alpha-owner", "owner"), ("administrator", "administrator")] {
@@ -180,6 +186,7 @@ async fn an_invitation_preselects_no_role_and_describes_each() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_new_requester_is_no_authority_by_omission() {
     let form = Harness::new().get("administrator", "/requesters/new").await;
     assert_has(&form, &["<option value=\"\" selected></option><option value=\"authority\">"]);

@@ -57,6 +57,7 @@ fn take_lines(harness: &Harness) -> Vec<String> {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn sign_ins_name_known_users_only_and_never_a_link() {
     let harness = harness_at(1);
     with_password(&harness, "alpha-owner");
@@ -89,6 +90,7 @@ async fn sign_ins_name_known_users_only_and_never_a_link() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn each_view_of_personal_data_gives_one_line_and_no_new_write() {
     let harness = harness_at(2);
     harness.add_contact("second", "alpha");
@@ -131,6 +133,7 @@ async fn each_view_of_personal_data_gives_one_line_and_no_new_write() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn actions_and_refused_permissions_have_their_outcomes() {
     let harness = harness_at(3);
     harness.get("finance", "/contacts/alpha-owner").await;

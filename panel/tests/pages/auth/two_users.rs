@@ -90,6 +90,7 @@ async fn request_and_approve(harness: &Harness, command: Command) {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn every_form_that_needs_approval_is_completed() {
     let harness = harness();
     let folder = env::var_os("CARGO_MANIFEST_DIR").unwrap_or(env!("CARGO_MANIFEST_DIR").into());
@@ -118,6 +119,7 @@ async fn every_form_that_needs_approval_is_completed() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn requests_without_a_form_are_approved_in_the_panel() {
     let harness = harness();
     let money = Money { units: 777_700, currency: Currency::parse("EUR").unwrap() };
@@ -160,6 +162,7 @@ async fn requests_without_a_form_are_approved_in_the_panel() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn prices_lists_tokens_and_keys_are_approved_in_the_panel() {
     let harness = harness();
     let operator = Actor::operator("test");
@@ -250,6 +253,7 @@ pub fn price(class: &str, units: i64) -> PriceRow {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_new_recovery_key_needs_approval_and_no_rotation_overtakes_it() {
     let harness = Harness::new();
     let administrator = harness.user("administrator");

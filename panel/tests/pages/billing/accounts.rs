@@ -14,6 +14,7 @@ use registry::{
 use storage::Read;
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn invoice_is_visible_to_its_registrar_and_finance() {
     let harness = Harness::new();
     let own = "/invoices/2026-000001";
@@ -31,6 +32,7 @@ async fn invoice_is_visible_to_its_registrar_and_finance() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn lists_show_only_own_items() {
     let harness = Harness::new();
     let has = |text: &str, number| text.contains(&format!("/invoices/2026-00000{number}"));
@@ -48,6 +50,7 @@ async fn lists_show_only_own_items() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_registrar_finds_its_advance_invoices() {
     let harness = Harness::new();
     let seller = harness.view().get(&SELLER, &0).unwrap().unwrap();
@@ -69,6 +72,7 @@ async fn a_registrar_finds_its_advance_invoices() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn csv_has_the_same_amounts() {
     let harness = Harness::new();
     let statement = harness.get("alpha-accountant", "/account?as=csv").await;
@@ -80,6 +84,7 @@ async fn csv_has_the_same_amounts() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn domain_page_shows_charges_and_refund() {
     let harness = Harness::new();
     let currency = Currency::parse("EUR").unwrap();
@@ -105,6 +110,7 @@ async fn domain_page_shows_charges_and_refund() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_released_name_is_offered_with_its_drop_fee() {
     let harness = Harness::new();
     let currency = Currency::parse("EUR").unwrap();
@@ -133,6 +139,7 @@ async fn a_released_name_is_offered_with_its_drop_fee() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn invoice_shows_amount_due_and_downloads_as_xml() {
     let harness = Harness::new();
     let page = harness.get("alpha-accountant", "/invoices/2026-000001").await;
@@ -143,6 +150,7 @@ async fn invoice_shows_amount_due_and_downloads_as_xml() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_statement_as_csv_has_more_entries_than_fit_on_a_page() {
     const PAYMENTS: usize = 20_001;
     let harness = Harness::new();
@@ -157,6 +165,7 @@ async fn a_statement_as_csv_has_more_entries_than_fit_on_a_page() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn registrar_never_sees_prices_of_another() {
     let harness = Harness::new();
     let file = operations::read_policy(
@@ -186,6 +195,7 @@ async fn registrar_never_sees_prices_of_another() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn only_a_sandbox_marks_its_invoices() {
     for (harness, is_sandbox) in [(Harness::new(), false), (Harness::sandbox(), true)] {
         for (query, mark) in [("?as=xml", "Note>Sandbox: "), ("", "money are not real")] {
@@ -196,6 +206,7 @@ async fn only_a_sandbox_marks_its_invoices() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_low_balance_alert_can_be_turned_off() {
     let harness = Harness::new();
     let currency = Currency::parse("EUR").unwrap();

@@ -36,6 +36,7 @@ pub fn with_shop() -> Harness {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn staff_waive_the_fee_of_a_create_and_of_renewals() {
     let harness = with_shop();
     for (path, form) in [
@@ -56,6 +57,7 @@ async fn staff_waive_the_fee_of_a_create_and_of_renewals() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn selected_charges_are_refunded_down_to_the_right_price_and_only_once() {
     const REFUND: &str = "/charges/refund?registrar=alpha&in=EUR";
     let harness = with_shop();

@@ -11,6 +11,7 @@ use registry::{
 const STATEMENT: &str = "date,amount,description,transaction id\n2026-01-01,100.00,2026-000001,B7001";
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn recording_an_imported_payment_points_to_its_transaction() {
     let harness = Harness::new();
     import(&harness, STATEMENT).await;
@@ -25,6 +26,7 @@ async fn recording_an_imported_payment_points_to_its_transaction() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_payment_moves_to_another_registrar_and_stays_known_to_imports() {
     let harness = Harness::new();
     import(&harness, STATEMENT).await;
@@ -52,6 +54,7 @@ async fn a_payment_moves_to_another_registrar_and_stays_known_to_imports() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_correction_is_reviewed_with_both_values_and_reaches_only_its_registrar() {
     let harness = Harness::new();
     let path = "/invoices/2026-000001/correct";
@@ -77,6 +80,7 @@ async fn a_correction_is_reviewed_with_both_values_and_reaches_only_its_registra
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_correction_that_another_has_outdated_still_names_its_recipient() {
     let harness = Harness::new();
     for name in ["Alpha Holding", "Alpha Group"] {
@@ -92,6 +96,7 @@ async fn a_correction_that_another_has_outdated_still_names_its_recipient() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_new_number_of_a_corrected_invoice_is_shown_wherever_the_old_one_is_unpaid() {
     let harness = Harness::new();
     let fields = [("name", "Alpha Holding"), ("reason", "asked")];
@@ -114,6 +119,7 @@ async fn the_new_number_of_a_corrected_invoice_is_shown_wherever_the_old_one_is_
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_review_of_a_payment_does_not_call_it_posted() {
     let harness = Harness::new();
     let fields = [("amount", "100.00"), ("currency", "EUR"), ("reference", "B7001"), ("reason", "paid")];

@@ -36,6 +36,7 @@ pub fn open(harness: &Harness) -> Vec<i64> {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_statement_is_reviewed_posted_once_and_its_rest_assigned() {
     let harness = Harness::new();
     let reviews =
@@ -83,6 +84,7 @@ pub async fn import(harness: &Harness, file: &str) {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_payment_in_five_formats_is_posted_once_whichever_comes_first() {
     let camt = |message: &str, part: &str, day: u8, reference: &str| {
         format!(
@@ -110,6 +112,7 @@ async fn a_payment_in_five_formats_is_posted_once_whichever_comes_first() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_pending_payment_waits_and_is_posted_once_whatever_staff_do() {
     let file =
         |day: u8, state: &str| format!("Date,Text,Amount,State\n2026-01-0{day},2026-000001,100,{state}");
@@ -145,6 +148,7 @@ fn mt940(first: u32, closing: u32) -> String {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_statement_that_does_not_add_up_is_accepted_as_a_whole() {
     let harness = Harness::new();
     import(&harness, &mt940(500, 157)).await;
@@ -159,6 +163,7 @@ async fn a_statement_that_does_not_add_up_is_accepted_as_a_whole() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_corrected_file_posts_the_payments_that_wait_for_it() {
     let sound = mt940(500, 607);
     for faulty in [mt940(500, 157), mt940(5000, 607), sound.replace(":62F:", ":64:")] {
@@ -180,6 +185,7 @@ async fn a_corrected_file_posts_the_payments_that_wait_for_it() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn row_numbers_identify_no_payment() {
     let harness = Harness::new();
     let file = |rows: &str| format!("ID,Date,Description,Amount\n{rows}");
@@ -195,6 +201,7 @@ async fn row_numbers_identify_no_payment() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_columns_of_a_bank_are_chosen_once() {
     let harness = Harness::new();
     let file = |rest: &str| format!("Dzień;Tytuł;Kwota;Stan\n02/01/2026;2026-000001;{rest}");
@@ -228,6 +235,7 @@ async fn the_columns_of_a_bank_are_chosen_once() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn choices_are_requested_only_if_they_would_help() {
     let harness = Harness::new();
     let request = "the payer’s text, and the date format";
@@ -241,6 +249,7 @@ async fn choices_are_requested_only_if_they_would_help() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_bad_statement_changes_nothing() {
     let harness = Harness::new();
     let before = harness.index();
@@ -255,6 +264,7 @@ async fn a_bad_statement_changes_nothing() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_sellers_bank_account_reaches_the_invoice_page() {
     let harness = Harness::new();
     let form = |number| {
@@ -291,6 +301,7 @@ async fn the_sellers_bank_account_reaches_the_invoice_page() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_month_is_reviewed_and_closed_once() {
     let harness = Harness::new();
     let entry = ManualEntry {
@@ -322,6 +333,7 @@ async fn a_month_is_reviewed_and_closed_once() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn reviews_show_both_credit_limits_and_the_banks_reference() {
     let harness = Harness::new();
     let path = "/registrars/alpha/account";
@@ -335,6 +347,7 @@ async fn reviews_show_both_credit_limits_and_the_banks_reference() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn an_invoice_is_found_by_its_payment_reference() {
     let harness = Harness::new();
     let number = billing::InvoiceNumber::parse("2026-000001").unwrap();
@@ -345,6 +358,7 @@ async fn an_invoice_is_found_by_its_payment_reference() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn prices_show_only_the_one_in_force_after_a_cut() {
     let harness = Harness::new();
     let file = operations::read_policy(
@@ -363,6 +377,7 @@ price = [
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_future_price_without_a_predecessor_leaves_nothing_unchanged() {
     let harness = Harness::new();
     let file = operations::read_policy(

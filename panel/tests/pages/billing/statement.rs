@@ -107,6 +107,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(12))]
 
     #[test]
+    #[ignore = "slow: run with tests/run --all"]
     fn the_page_and_the_csv_agree_with_the_ledger(steps in prop::collection::vec(0_u8..6, 4..24)) {
         tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap().block_on(async {
             let harness = with_shop();
@@ -119,6 +120,7 @@ proptest! {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_refund_names_its_domain_and_reason() {
     let harness = with_shop();
     play(&harness, 0, 4);

@@ -24,6 +24,7 @@ fn open_dollars(harness: &Harness) {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn staff_export_a_quarter_with_a_payment_on_its_day() {
     let harness = Harness::taxing_payments();
     let fields = [
@@ -60,6 +61,7 @@ async fn staff_export_a_quarter_with_a_payment_on_its_day() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_draft_shows_its_exchange_rate_and_is_issued_only_with_it() {
     let harness = Harness::new();
     change_seller(&harness, |old| Seller { currency: Currency::parse("EUR"), ..old });
@@ -94,6 +96,7 @@ async fn a_draft_shows_its_exchange_rate_and_is_issued_only_with_it() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_corrected_exchange_rate_is_reviewed_and_then_issued() {
     let harness = Harness::new();
     change_seller(&harness, |old| Seller { currency: Currency::parse("EUR"), ..old });
@@ -127,6 +130,7 @@ async fn a_corrected_exchange_rate_is_reviewed_and_then_issued() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn closing_and_opening_an_account_warn_of_the_other_currency() {
     let harness = Harness::new();
     let path = "/registrars/alpha/close-account";
@@ -169,6 +173,7 @@ async fn closing_and_opening_an_account_warn_of_the_other_currency() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn exports_have_negative_credit_notes_and_the_booking_day() {
     let harness = Harness::taxing_payments();
     // The first payment also pays an invoice of 1,493.75 EUR.

@@ -7,6 +7,7 @@ fn exists(harness: &Harness, name: &str) -> bool {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn registers_many_domains_with_one_preview() {
     let harness = Harness::new();
     let user_name = "alpha-engineer";
@@ -38,6 +39,7 @@ async fn registers_many_domains_with_one_preview() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn domain_changed_after_preview_is_skipped() {
     let harness = Harness::new();
     let user_name = "alpha-engineer";
@@ -52,6 +54,7 @@ async fn domain_changed_after_preview_is_skipped() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_pasted_table_gives_only_its_column_of_names() {
     let harness = Harness::new();
     let preview =
@@ -72,6 +75,7 @@ async fn a_pasted_table_gives_only_its_column_of_names() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn bulk_renewal_on_a_lagging_node_never_deletes() {
     let harness = Harness::new();
     let user_name = "alpha-engineer";

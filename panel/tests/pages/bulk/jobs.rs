@@ -71,6 +71,7 @@ async fn approve(harness: &Harness) {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn staff_undo_a_selection_but_for_honest_and_unseen_changes() {
     let harness = harness().await;
     let query = format!("registrar=alpha&since={}&change=name_servers", harness.now());
@@ -106,6 +107,7 @@ async fn staff_undo_a_selection_but_for_honest_and_unseen_changes() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_result_advises_to_move_a_domain_back_only_while_it_is_away() {
     let harness = harness().await;
     let move_to = |to: &str| {
@@ -131,6 +133,7 @@ async fn a_result_advises_to_move_a_domain_back_only_while_it_is_away() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_registrar_swaps_one_server_in_its_portfolio_and_undoes_that() {
     let harness = harness().await;
     let url = SERVER_FORM;
@@ -169,6 +172,7 @@ async fn a_registrar_swaps_one_server_in_its_portfolio_and_undoes_that() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn removing_the_last_name_server_names_the_domains_that_stop_working() {
     let harness = harness().await;
     set_servers(&harness, "one.example", OLD).await;
@@ -180,6 +184,7 @@ async fn removing_the_last_name_server_names_the_domains_that_stop_working() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_registrar_cancels_its_job_and_nobody_else() {
     let harness = harness().await;
     submit(&harness, USER, SERVER_FORM, &[("remove", OLD), ("add", "ns.new.example.net")]).await;
@@ -194,6 +199,7 @@ async fn a_registrar_cancels_its_job_and_nobody_else() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn replacing_a_contact_says_what_a_new_registrant_causes() {
     let harness = Harness::new();
     let new = harness.add_contact("buyer", "alpha");
@@ -218,6 +224,7 @@ async fn replacing_a_contact_says_what_a_new_registrant_causes() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn deletions_are_restored_in_bulk_by_staff_or_undone_by_their_registrar() {
     let harness = harness().await;
     let is_deleted = |name: &str| harness.domain(name).stage.is_deleted();
@@ -242,6 +249,7 @@ async fn deletions_are_restored_in_bulk_by_staff_or_undone_by_their_registrar() 
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn only_a_signed_in_user_can_send_the_large_forms_of_a_job() {
     let harness = harness().await;
     let others = (1..5000).map(|n| format!("{n:a>50}.example"));
@@ -266,6 +274,7 @@ async fn only_a_signed_in_user_can_send_the_large_forms_of_a_job() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_result_file_is_streamed_with_all_rows() {
     let count: u64 = 100_000;
     let harness = harness().await;
@@ -291,6 +300,7 @@ async fn the_result_file_is_streamed_with_all_rows() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn groups_stay_excluded_while_staff_page_through_more_than_a_thousand() {
     let harness = harness().await;
     let url = format!("/undo?registrar=alpha&since={}&change=name_servers", harness.now());

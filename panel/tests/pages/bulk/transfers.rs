@@ -28,6 +28,7 @@ fn is_pending(harness: &Harness, name: &str) -> bool {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_list_is_transferred_in_and_its_codes_are_never_shown_again() {
     let harness = with_code().await;
     let list = format!("alpha-name.test,{CODE}\nalpha-dns.example {CODE}\n{MARK}.test alpha-asked.secure");
@@ -49,6 +50,7 @@ async fn a_list_is_transferred_in_and_its_codes_are_never_shown_again() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_refused_list_names_only_the_line() {
     let harness = with_code().await;
     let first = format!("alpha-name.test {CODE}");
@@ -62,6 +64,7 @@ async fn a_refused_list_names_only_the_line() {
 }
 
 #[tokio::test(start_paused = true)]
+#[ignore = "slow: run with tests/run --all"]
 async fn wrong_codes_in_lists_delay_the_form_for_one_domain() {
     let harness = with_code().await;
     for _ in 0..5 {

@@ -28,6 +28,7 @@ async fn with_case() -> Harness {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_file_is_encrypted_only_downloaded_by_staff_and_erased_by_two() {
     let harness = with_case().await;
     let content = "<h1>Evidence</h1>".repeat(20_000);
@@ -64,6 +65,7 @@ async fn a_file_is_encrypted_only_downloaded_by_staff_and_erased_by_two() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_file_that_is_refused_leaves_nothing() {
     let harness = with_case().await;
     for (name, bytes) in [

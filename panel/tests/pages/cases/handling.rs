@@ -29,6 +29,7 @@ pub async fn confirm(harness: &Harness, user: &str, path: &str, fields: &[(&str,
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_form_refuses_bad_input_and_floods() {
     let harness = Harness::new();
     let long = "x".repeat(10_001);
@@ -52,6 +53,7 @@ async fn the_form_refuses_bad_input_and_floods() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_measure_names_its_case_in_the_history_and_for_its_approver() {
     let harness = Harness::new();
     let staff = user_with_role(Role::Abuse, None);
@@ -72,6 +74,7 @@ async fn a_measure_names_its_case_in_the_history_and_for_its_approver() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_registrar_sees_only_its_own_part_of_a_case() {
     let harness = Harness::new();
     let staff = user_with_role(Role::Abuse, None);
@@ -119,6 +122,7 @@ async fn a_registrar_sees_only_its_own_part_of_a_case() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_lock_contact_confirms_with_the_link_of_one_request() {
     let harness = Harness::new();
     let (alpha, path) =
@@ -150,6 +154,7 @@ async fn a_lock_contact_confirms_with_the_link_of_one_request() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_approver_is_warned_if_a_lock_is_newer_than_the_request_to_end_it() {
     const WARNING: &str = "began after the request";
     let harness = Harness::new();
@@ -191,6 +196,7 @@ async fn the_approver_is_warned_if_a_lock_is_newer_than_the_request_to_end_it() 
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_status_that_staff_switch_on_outlasts_their_hold() {
     let harness = Harness::new();
     let path = "/domains/alpha-name.test";
@@ -206,6 +212,7 @@ async fn a_status_that_staff_switch_on_outlasts_their_hold() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn reports_are_merged_and_closed_in_bulk() {
     let harness = Harness::new();
     for text in ["First report", "Second report", "Third report"] {
@@ -233,6 +240,7 @@ async fn reports_are_merged_and_closed_in_bulk() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn reviews_and_approvals_have_their_values() {
     let harness = Harness::new();
     let path = "/domains/alpha-name.test/registry-lock";
@@ -264,6 +272,7 @@ async fn reviews_and_approvals_have_their_values() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn only_measures_in_force_are_offered_for_lifting() {
     let harness = Harness::new();
     confirm(&harness, "abuse", "/cases/new", &[("names", "alpha-name.test"), ("category", "spam")]).await;
@@ -276,6 +285,7 @@ async fn only_measures_in_force_are_offered_for_lifting() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_redirect_takes_a_ds_record_only_for_its_owner() {
     let harness = Harness::new();
     confirm(
@@ -296,6 +306,7 @@ async fn a_redirect_takes_a_ds_record_only_for_its_owner() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_redirect_tells_the_registrant_unless_a_court_has_ordered_it() {
     for (category, is_told) in [("spam", true), ("court-order", false)] {
         let harness = Harness::new();
@@ -309,6 +320,7 @@ async fn a_redirect_tells_the_registrant_unless_a_court_has_ordered_it() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn pages_promise_no_mail_while_it_waits() {
     const PROMISE: &str = "also get it by email";
     let reporter = [("email", "rita@example.net")];
@@ -333,6 +345,7 @@ async fn pages_promise_no_mail_while_it_waits() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_link_fills_in_the_abuse_form_with_a_readable_name() {
     let page = Harness::new().get("", "/abuse?domain=xn--caf-dma.example").await;
     assert!(page.text.contains("café.example</textarea>"), "{}", page.text);

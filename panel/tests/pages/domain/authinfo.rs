@@ -22,6 +22,7 @@ async fn set(harness: &Harness, code: &str) {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_generated_code_passes_every_policy_and_a_typed_one_follows_the_tld() {
     let harness = Harness::new();
     for min in [MinStrength::RFC_9154, MinStrength::LEGACY, MinStrength::DEFAULT] {
@@ -36,6 +37,7 @@ async fn a_generated_code_passes_every_policy_and_a_typed_one_follows_the_tld() 
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn an_old_code_is_shown_as_expired() {
     let harness = Harness::new();
     harness.change_policy("example", |old| Policy { authinfo_days: 14, ..old });

@@ -34,6 +34,7 @@ fn with_provider() -> Harness {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_page_of_a_domain_counts_each_other_domain_once() {
     let harness = with_provider();
     let label = "Other domains that use its name servers";
@@ -45,6 +46,7 @@ async fn the_page_of_a_domain_counts_each_other_domain_once() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_review_of_a_hold_or_a_deletion_counts_them_without_naming_them() {
     let harness = with_provider();
     let warning = "Other domains that use name servers below provider.shop may stop working: 2.";
@@ -58,6 +60,7 @@ async fn the_review_of_a_hold_or_a_deletion_counts_them_without_naming_them() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn only_its_registrar_and_staff_are_warned_of_its_loss() {
     let task = "provider.shop</span>: other domains depend on it";
     for action in ["delete", "delete-at-expiry"] {

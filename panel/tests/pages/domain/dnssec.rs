@@ -15,6 +15,7 @@ async fn order(harness: &Harness, ds: &str) -> TestResponse {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_domain_is_registered_with_its_ds_records() {
     let harness = Harness::new();
     let refused = order(&harness, "12345 13").await;
@@ -29,6 +30,7 @@ async fn a_domain_is_registered_with_its_ds_records() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_review_warns_if_only_the_old_ds_records_meet_only_new_servers() {
     let harness = Harness::new();
     confirm(&harness, USER, &order(&harness, &ds(1)).await).await;

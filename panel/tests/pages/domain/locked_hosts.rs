@@ -7,6 +7,7 @@ use crate::{
 use registry::{Command, auth::Role, domain::NameServers};
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_page_says_why_the_host_cannot_be_edited() {
     const PAGE: &str = "/hosts/ns1.alpha-dns.example";
     const LOCK: &str = "/domains/locked.example/registry-lock";

@@ -42,6 +42,7 @@ pub fn form(number: &str) -> [(&str, &str); 8] {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_registrar_applies_and_staff_approve() {
     let harness = Harness::new();
     assert!(!harness.get("administrator", "/domains").await.text.contains("href=\"/pending-creates\""));
@@ -80,6 +81,7 @@ async fn a_registrar_applies_and_staff_approve() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn an_approval_shows_its_applicant_and_holds_for_no_other() {
     let harness = Harness::new();
     harness.change_policy("test", |old| Policy { pending_create_days: 10, ..old });

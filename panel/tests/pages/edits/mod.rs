@@ -25,6 +25,7 @@ macro_rules! sample_files {
         const FILES: &[&str] = &[$(stringify!($name)),+];
 
         $(#[tokio::test]
+        #[ignore = "slow: run with tests/run --all"]
         async fn $name() {
             Box::pin(check_file(stringify!($name))).await;
         })+
@@ -56,6 +57,7 @@ async fn check_file(name: &str) {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn each_post_route_has_samples_or_edits_no_record() {
     let posts = routes::all().iter().filter(|route| route.method == Method::Post);
     let posts: BTreeSet<String> = posts.map(|route| route.path.to_owned()).collect();

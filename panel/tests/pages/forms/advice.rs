@@ -3,6 +3,7 @@
 use crate::harness::{Harness, assert_has, assert_lacks};
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn another_registrars_contact_is_no_reason_for_a_transfer() {
     let harness = Harness::new();
     let fields = [("names", "new.test"), ("sponsor", "alpha"), ("owner", "beta-owner"), ("reason", "agreed")];
@@ -12,6 +13,7 @@ async fn another_registrars_contact_is_no_reason_for_a_transfer() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn staff_and_registrars_get_their_own_remedy() {
     let harness = Harness::new();
     let fields = [
@@ -27,6 +29,7 @@ async fn staff_and_registrars_get_their_own_remedy() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_missing_domain_is_not_to_be_created_for_its_transfer() {
     let fields = [("name", "nowhere.example"), ("code", "Kq7.tR2_xW5+zD8m")];
     let page = Harness::new().post("alpha-owner", "/transfers", &fields).await;

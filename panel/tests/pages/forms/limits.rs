@@ -6,6 +6,7 @@ use crate::{
 };
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_form_past_its_limit_is_told_the_limit_in_the_users_language() {
     let harness = Harness::new();
     let headers = [("sec-fetch-site", "same-origin"), ("accept-language", "de")];

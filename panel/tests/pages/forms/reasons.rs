@@ -3,6 +3,7 @@
 use std::{fs, path::Path};
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn every_field_for_a_reason_has_a_hint() {
     let mut fields = Vec::new();
     for path in test_support::files_below(&Path::new(env!("CARGO_MANIFEST_DIR")).join("src")) {

@@ -18,6 +18,7 @@ fn case_count(harness: &Harness) -> usize {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_second_click_or_a_reload_opens_no_second_case() {
     let harness = Harness::new();
     let id = new_id(&harness).await;
@@ -39,6 +40,7 @@ fn journal_length(harness: &Harness) -> usize {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn another_node_recognizes_a_repeat_at_once_and_a_day_later() {
     for mut harness in [Harness::new(), Harness::upgrading()] {
         let id = new_id(&harness).await;
@@ -56,6 +58,7 @@ async fn another_node_recognizes_a_repeat_at_once_and_a_day_later() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn another_node_adds_no_second_note_or_file_after_a_lost_response() {
     let mut harness = Harness::new();
     let id = new_id(&harness).await;
@@ -83,6 +86,7 @@ async fn another_node_adds_no_second_note_or_file_after_a_lost_response() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_same_form_from_another_user_is_no_repeat() {
     let harness = Harness::new();
     let id = new_id(&harness).await;
@@ -97,6 +101,7 @@ async fn the_same_form_from_another_user_is_no_repeat() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn an_attempt_that_the_search_misses_keeps_its_svtrid_to_itself() {
     let mut harness = Harness::new();
     let start = harness.index();
@@ -117,6 +122,7 @@ async fn an_attempt_that_the_search_misses_keeps_its_svtrid_to_itself() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_node_remembers_no_long_url() {
     let harness = Harness::new();
     let id = new_id(&harness).await;
@@ -128,6 +134,7 @@ async fn a_node_remembers_no_long_url() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_form_is_not_repeated_after_a_lost_outcome_but_after_an_error() {
     let harness = Harness::new();
     let id = new_id(&harness).await;

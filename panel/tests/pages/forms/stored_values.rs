@@ -36,6 +36,7 @@ async fn finding(harness: &Harness, is_requested: bool) -> DoctorFinding {
 }
 
 #[tokio::test(start_paused = true)]
+#[ignore = "slow: run with tests/run --all"]
 async fn doctor_names_the_list_until_the_values_are_gone() {
     let harness = Harness::new();
     assert_eq!(finding(&harness, false).await.status, FindingStatus::Ok);
@@ -49,6 +50,7 @@ async fn doctor_names_the_list_until_the_values_are_gone() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn stored_values_beyond_the_limits_are_kept_listed_and_deposited() {
     let harness = Harness::new();
     let mut data = add_old_contact(&harness);

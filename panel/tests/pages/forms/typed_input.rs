@@ -12,6 +12,7 @@ fn fields(query: &str) -> Vec<(&str, &str)> {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn back_returns_to_the_form_as_it_was_typed() {
     let harness = Harness::new();
     confirm(&harness, "abuse", "/cases/new", &fields("names=alpha-name.test&category=spam")).await;
@@ -66,6 +67,7 @@ async fn after_sign_in(harness: &Harness, user: &str, path: &str, sent: &[(&str,
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_new_sign_in_returns_to_the_review_or_the_form_and_executes_nothing() {
     let harness = Harness::new();
     let review = harness.post("alpha-owner", "/domains/new", &fields("names=later.example")).await;
@@ -92,6 +94,7 @@ async fn a_new_sign_in_returns_to_the_review_or_the_form_and_executes_nothing() 
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn errors_appear_at_their_field() {
     let harness = Harness::new();
     for name in ["first", "second"] {
@@ -144,6 +147,7 @@ async fn errors_appear_at_their_field() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_long_restore_report_is_refused_instead_of_cut() {
     let harness = Harness::with_old_domains(&["old.example"]);
     crate::cases::handling::confirm(&harness, "alpha-owner", "/domains/old.example/delete", &[]).await;
@@ -156,6 +160,7 @@ async fn a_long_restore_report_is_refused_instead_of_cut() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn browsers_may_restore_all_fields_but_secrets() {
     let harness = Harness::new();
     for (path, name, is_secret) in

@@ -7,6 +7,7 @@ use crate::{
 use registry::{reports, tld, types::time::Month};
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn prices_of_one_class_are_not_copied_to_another() {
     let harness = Harness::new();
     let path = "/zones/example/prices";
@@ -30,6 +31,7 @@ async fn prices_of_one_class_are_not_copied_to_another() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn an_empty_count_of_disputes_stays() {
     let harness = Harness::new();
     let month = Month::of(harness.now());
@@ -51,6 +53,7 @@ async fn an_empty_count_of_disputes_stays() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_price_is_compared_with_that_of_the_typed_date() {
     let harness = with_shop();
     let path = "/zones/shop/prices";
@@ -92,6 +95,7 @@ async fn a_price_is_compared_with_that_of_the_typed_date() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn another_address_of_an_existing_name_server_is_refused() {
     let harness = Harness::new();
     let update = "/domains/alpha-name.test/update";

@@ -36,6 +36,7 @@ fn figure<'p>(page: &'p TestResponse, key: &str) -> &'p str {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn half_of_the_names_are_deleted_early_and_one_charge_is_partly_refunded() {
     let harness = Harness::empty();
     let staff = Actor::operator("test").with_reason("agreed");

@@ -9,6 +9,7 @@ const PATH: &str = "/readiness/finding";
 const MESSAGE: &str = "No backups are configured.";
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_failure_needs_attention_until_staff_accept_it() {
     let harness = Harness::new();
     assert_has(
@@ -33,6 +34,7 @@ async fn a_failure_needs_attention_until_staff_accept_it() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_second_user_to_accept_a_finding_learns_of_the_first() {
     let harness = Harness::new();
     harness.get("operator", "/readiness").await;
@@ -49,6 +51,7 @@ async fn the_second_user_to_accept_a_finding_learns_of_the_first() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_finding_offers_its_form_to_those_who_may_send_it_and_else_its_command() {
     const COMMAND: &str = "namingo-admin registrar update alpha --allow-from";
     const FORM: &str = "/registrars/alpha/access";
@@ -66,6 +69,7 @@ async fn a_finding_offers_its_form_to_those_who_may_send_it_and_else_its_command
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_finding_is_expected_only_with_its_status_and_its_message() {
     for (expected, is_listed) in [
         (vec![(FindingStatus::Failure, text!("no-backups-configured"))], true),
@@ -91,6 +95,7 @@ async fn escrow_rows(harness: &Harness) -> Vec<String> {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn findings_of_one_cause_share_a_row_but_not_an_acceptance() {
     let harness = Harness::new();
     let rows = escrow_rows(&harness).await;

@@ -159,6 +159,7 @@ async fn complete(harness: &Harness, user: &str, kind: &str, path: &str) -> bool
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn each_role_completes_its_tasks_and_gets_no_others() {
     let mut wrong = Vec::new();
     for role in Role::ALL {
@@ -194,6 +195,7 @@ async fn each_role_completes_its_tasks_and_gets_no_others() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_deadline_passes_to_whoever_acts_next() {
     let harness = with_open_work().await;
     let kinds = async |user: &str| -> Vec<String> {
@@ -224,6 +226,7 @@ async fn a_deadline_passes_to_whoever_acts_next() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn many_tasks_are_one_item_and_the_menu_counts_them() {
     let harness = Harness::new();
     for _ in 0..5 {
@@ -241,6 +244,7 @@ async fn many_tasks_are_one_item_and_the_menu_counts_them() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_figures_cover_twelve_months_of_the_own_tenant() {
     let harness = Harness::new();
     let view = harness.view();
@@ -271,6 +275,7 @@ async fn the_figures_cover_twelve_months_of_the_own_tenant() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn there_is_no_renewal_rate_while_nothing_was_due() {
     let harness = Harness::with_old_domains(&["old.example"]);
     let delete = DomainDelete { name: "old.example".into(), cltrid: None };
@@ -304,6 +309,7 @@ async fn task(harness: &Harness, user: &str, kind: &str) -> Option<String> {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_operator_learns_which_object_has_a_defect() {
     let harness = Harness::new();
     assert_eq!(task(&harness, "operator", "defect").await, None);
@@ -315,6 +321,7 @@ async fn the_operator_learns_which_object_has_a_defect() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_sponsor_answers_a_contacts_transfer() {
     let harness = Harness::new();
     let handle = harness.add_contact("leaving", "alpha");
@@ -355,6 +362,7 @@ async fn the_sponsor_answers_a_contacts_transfer() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn unclear_evidence_passes_from_the_registrar_to_staff() {
     let harness = Harness::new();
     assert_eq!(task(&harness, "administrator", "evidence").await, None);
@@ -384,6 +392,7 @@ async fn unclear_evidence_passes_from_the_registrar_to_staff() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn epp_access_is_a_task_until_it_is_set_up() {
     let harness = Harness::new();
     let mut update = RegistrarUpdate { handle: "alpha".into(), ..RegistrarUpdate::default() };
@@ -397,6 +406,7 @@ async fn epp_access_is_a_task_until_it_is_set_up() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_last_certificate_is_a_task_until_it_has_a_successor() {
     let harness = Harness::new();
     let mut update = RegistrarUpdate { handle: "alpha".into(), ..RegistrarUpdate::default() };
@@ -414,6 +424,7 @@ async fn the_last_certificate_is_a_task_until_it_has_a_successor() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn funds_are_a_task_while_they_are_low() {
     let harness = Harness::new();
     let operator = Actor::operator("test").with_reason("agreed");
@@ -437,6 +448,7 @@ async fn funds_are_a_task_while_they_are_low() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_registry_with_prices_is_asked_for_its_bank_account() {
     let harness = Harness::new();
     assert_eq!(task(&harness, "finance", "seller").await, None);
@@ -457,6 +469,7 @@ async fn a_registry_with_prices_is_asked_for_its_bank_account() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_coming_raise_names_its_day_and_the_settings_that_nobody_keeps() {
     let harness = Harness::upgrading();
     let has_task = |page: &TestResponse| items(page).iter().any(|(kind, _)| kind == "upgrade");

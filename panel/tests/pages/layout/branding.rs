@@ -15,6 +15,7 @@ fn set(name: &str, color: &str) -> Command {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn pages_show_the_name_colour_and_logo() {
     let harness = Harness::new();
     let operator = Actor::operator("test");

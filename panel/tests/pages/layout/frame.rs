@@ -3,6 +3,7 @@
 use crate::harness::{Harness, assert_has};
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_assets_take_less_than_25_kb_as_sent() {
     let harness = Harness::new();
     let page = harness.get("", "/login").await.text;
@@ -26,6 +27,7 @@ async fn the_assets_take_less_than_25_kb_as_sent() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_public_form_keeps_the_chosen_language() {
     let harness = crate::disclosure_requests::setup();
     for path in ["/abuse", "/disclosure/new", "/message"] {

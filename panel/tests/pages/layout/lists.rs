@@ -44,6 +44,7 @@ fn link(page: &TestResponse, relation: &str) -> Option<String> {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn pages_add_up_in_every_order_and_lead_back() {
     let harness = with_domains(60);
     for (url, is_reversed) in [
@@ -77,6 +78,7 @@ async fn pages_add_up_in_every_order_and_lead_back() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_long_list_says_what_it_has_not_counted() {
     let harness = with_domains(10_050);
     let page = harness.get(USER, "/domains").await;
@@ -92,6 +94,7 @@ async fn a_long_list_says_what_it_has_not_counted() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn selections_and_exports_stay_within_the_filter_and_the_registrar() {
     let harness = with_domains(3);
     for url in [
@@ -122,6 +125,7 @@ async fn selections_and_exports_stay_within_the_filter_and_the_registrar() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn an_export_has_the_order_of_its_list_and_refuses_a_wrong_filter() {
     let harness = with_domains(3);
     let first_column = async |url: &str| -> Vec<String> {
@@ -139,6 +143,7 @@ async fn an_export_has_the_order_of_its_list_and_refuses_a_wrong_filter() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn marking_all_as_read_keeps_a_message_that_came_later() {
     let harness = with_domains(80);
     let newest = hidden_field(&harness.get(USER, "/messages?form=read").await, "newest");
@@ -152,6 +157,7 @@ async fn marking_all_as_read_keeps_a_message_that_came_later() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn marking_all_as_read_does_the_rest_after_it_failed_halfway() {
     let mut harness = with_domains(80);
     let form = harness.get(USER, "/messages?form=read").await;
@@ -169,6 +175,7 @@ async fn marking_all_as_read_does_the_rest_after_it_failed_halfway() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn an_interrupted_renewal_continues_and_renews_each_domain_once() {
     let harness = with_domains(2500);
     let form = harness.get(USER, "/bulk?all=yes&q=n0&act=renew").await.text;
@@ -187,6 +194,7 @@ async fn an_interrupted_renewal_continues_and_renews_each_domain_once() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn the_audit_log_has_words_for_every_command() {
     let english = panel::i18n::CATALOG.default_language();
     let ids = Command::LEVELS.iter().map(|(name, _)| format!("did-{}", name.replace('_', "-")));
@@ -194,6 +202,7 @@ fn the_audit_log_has_words_for_every_command() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn contacts_are_counted_beyond_their_page() {
     let harness = Harness::new();
     for number in 0..60 {
@@ -209,6 +218,7 @@ async fn contacts_are_counted_beyond_their_page() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn bank_transactions_are_paged() {
     let harness = Harness::new();
     let lines: Vec<_> = (1..=60).map(|n| format!("01.01.2026;{n},00;EUR;Bank;interest;B{n}")).collect();
@@ -222,6 +232,7 @@ async fn bank_transactions_are_paged() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn an_export_has_every_row_and_is_journalled() {
     let harness = Harness::new();
     for n in 0..1200 {
@@ -239,6 +250,7 @@ async fn an_export_has_every_row_and_is_journalled() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn hold_filter_matches_client_and_server_hold() {
     let harness = Harness::new();
     for (user_name, name) in [("alpha-engineer", "alpha-name.test"), ("administrator", "alpha-dns.example")] {
@@ -260,6 +272,7 @@ async fn hold_filter_matches_client_and_server_hold() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_search_with_more_hits_than_it_shows_says_so_and_shows_more() {
     const CUT: &str = "Only part of this list is shown.";
     let harness = with_domains(11);
@@ -274,6 +287,7 @@ async fn a_search_with_more_hits_than_it_shows_says_so_and_shows_more() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_export_of_domains_has_their_contacts() {
     let csv = Harness::new().get("alpha-owner", "/domains?q=alpha-name&as=csv").await.text;
     assert!(

@@ -3,6 +3,7 @@
 use crate::harness::{Harness, assert_has, confirm};
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_domain_says_what_will_happen_and_what_has_happened() {
     let harness = Harness::with_old_domains(&["old.example"]);
     let page = async |name: &str| harness.get("alpha-owner", &format!("/domains/{name}")).await.text;
@@ -22,6 +23,7 @@ async fn a_domain_says_what_will_happen_and_what_has_happened() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn each_object_has_one_primary_action_a_history_and_no_forms() {
     let harness = Harness::new();
     for path in [
@@ -41,6 +43,7 @@ async fn each_object_has_one_primary_action_a_history_and_no_forms() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn each_form_opens_alone() {
     let harness = Harness::new();
     crate::cases::handling::confirm(
@@ -71,6 +74,7 @@ async fn each_form_opens_alone() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_new_registrant_is_picked_from_the_own_contacts() {
     let harness = Harness::new();
     harness.add_contact("quay", "alpha");

@@ -10,6 +10,7 @@ async fn approve(harness: &Harness, user_name: &str, sent: &TestResponse) {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn personal_data_is_shown_only_with_a_reason_and_an_audit_entry() {
     let harness = Harness::new();
     let ask = async |reason: &str, format: &str| {
@@ -35,6 +36,7 @@ async fn personal_data_is_shown_only_with_a_reason_and_an_audit_entry() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn erasure_needs_approval_and_spares_contacts_in_use() {
     let harness = Harness::new();
     let unused = harness.add_contact("former", "alpha");
@@ -48,6 +50,7 @@ async fn erasure_needs_approval_and_spares_contacts_in_use() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn retention_periods_are_checked_and_need_approval() {
     let harness = Harness::new();
     let days = || RetentionSettings::load(&harness.view()).unwrap().by_name().map(|(_, days)| days);
@@ -64,6 +67,7 @@ async fn retention_periods_are_checked_and_need_approval() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn revealing_personal_data_is_journalled_with_a_reason() {
     let harness = Harness::new();
     let page = "/contacts/alpha-owner";

@@ -35,6 +35,7 @@ async fn assert_refused(harness: &Harness, path: &str) {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_form_is_off_by_default_and_answers_all_names_alike() {
     let harness = Harness::new();
     assert_eq!(harness.get("", "/registrant").await.status, 404);
@@ -52,6 +53,7 @@ async fn the_form_is_off_by_default_and_answers_all_names_alike() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_link_shows_one_contact_for_an_hour() {
     let harness = Harness::new();
     turn_on(&harness);
@@ -91,6 +93,7 @@ async fn a_link_shows_one_contact_for_an_hour() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_new_address_ends_a_link_even_on_a_node_that_is_behind() {
     let harness = Harness::new();
     turn_on(&harness);
@@ -114,6 +117,7 @@ async fn a_new_address_ends_a_link_even_on_a_node_that_is_behind() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn only_a_post_behind_the_link_replaces_the_transfer_code() {
     let harness = Harness::new();
     turn_on(&harness);

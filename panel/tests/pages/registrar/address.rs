@@ -11,6 +11,7 @@ use registry::{
 };
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn an_accreditation_takes_a_whole_address() {
     let harness = Harness::new();
     let part = [
@@ -29,6 +30,7 @@ async fn an_accreditation_takes_a_whole_address() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn only_who_may_add_a_missing_address_is_sent_to_its_form() {
     let harness = Harness::new();
     let update =

@@ -12,6 +12,7 @@ fn params(name: &str, is_ca: IsCa) -> CertificateParams {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_clients_certificate_is_pinned_and_not_its_issuers() {
     let harness = Harness::new();
     let may = |role: &Role| !role.is_staff() && role.permissions().contains(&Permission::RegistrarAccess);

@@ -37,6 +37,7 @@ fn link_with(page: &TestResponse, part: &str) -> String {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn commands_are_listed_and_found_by_their_arrival() {
     let dir = tempfile::tempdir().unwrap();
     let (harness, log) = with_log(dir.path());
@@ -63,6 +64,7 @@ async fn commands_are_listed_and_found_by_their_arrival() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn an_export_has_every_match_of_the_own_registrar() {
     let dir = tempfile::tempdir().unwrap();
     let (harness, log) = with_log(dir.path());
@@ -83,6 +85,7 @@ async fn an_export_has_every_match_of_the_own_registrar() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_search_says_how_far_it_got_and_what_it_lacks() {
     let harness = Harness::with_command_log(|search: &CommandSearch| {
         let gaps = GapCause::ALL.map(|cause| Gap { dropped: 12, ..Gap::unbounded(2, cause) }).to_vec();
@@ -109,6 +112,7 @@ async fn a_search_says_how_far_it_got_and_what_it_lacks() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_search_reads_printed_times_and_says_what_it_understood() {
     let dir = tempfile::tempdir().unwrap();
     let (harness, log) = with_log(dir.path());

@@ -5,6 +5,7 @@ use std::{pin::pin, sync::mpsc};
 use tokio::sync::oneshot;
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_registrars_pages_wait_for_its_own_thread_and_delay_nobody_else() {
     let harness = Harness::new();
     let (id, _) = harness.registrar("alpha");

@@ -13,6 +13,7 @@ use registry::{
 const STAFF: &str = "administrator";
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn an_owner_freezes_and_staff_lift_it_with_a_new_password() {
     let harness = with_shop();
     harness.advance(340 * DAY_MS);
@@ -46,6 +47,7 @@ async fn an_owner_freezes_and_staff_lift_it_with_a_new_password() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_review_of_a_suspension_and_the_inbox_list_the_domains_at_risk() {
     const TASK: &str = "Renew or move the domains that";
     let harness = with_shop();

@@ -3,6 +3,7 @@
 use crate::harness::{Harness, assert_has, assert_lacks, confirm};
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn staff_limit_a_network_and_remove_its_rule() {
     let harness = Harness::new();
     let form = harness.get("administrator", "/query-rules/new?network=192.0.2.7%2F24").await;

@@ -28,6 +28,7 @@ fn tokens(harness: &Harness) -> Vec<api_token::ApiToken> {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_registrar_is_told_and_staff_see_who_made_what() {
     let harness = with_token().await;
     assert_has(&harness.get("alpha-owner", "/messages").await, &["created the API token", "storefront"]);
@@ -39,6 +40,7 @@ async fn the_registrar_is_told_and_staff_see_who_made_what() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_removal_offers_to_revoke_tokens_and_that_does_not_wait() {
     let harness = with_token().await;
     let form = harness.get(STAFF, "/people/leaver?form=remove").await;
@@ -52,6 +54,7 @@ async fn a_removal_offers_to_revoke_tokens_and_that_does_not_wait() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_token_that_outlives_its_makers_access_is_a_task() {
     let harness = with_token().await;
     let path = format!("/registrars/alpha/tokens/{}/revoke", tokens(&harness)[0].id);
@@ -66,6 +69,7 @@ async fn a_token_that_outlives_its_makers_access_is_a_task() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_password_ends_the_sessions_only_if_staff_set_it() {
     let harness = Harness::new();
     let fields = [("password", "Kq7.tR2_xW5+zD8"), ("reason", "stolen")];

@@ -16,6 +16,7 @@ fn busy_registry() -> Harness {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn staff_see_the_load_of_all_and_a_registrar_its_own() {
     let harness = busy_registry();
     assert_has(&harness.get("administrator", "/usage").await, &[">987<", ">654<", "its share is missing"]);
@@ -26,6 +27,7 @@ async fn staff_see_the_load_of_all_and_a_registrar_its_own() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn staff_set_and_remove_an_exception() {
     let harness = Harness::new();
     for (typed, per_second, shown) in
@@ -45,6 +47,7 @@ async fn staff_set_and_remove_an_exception() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn staff_set_the_default_and_only_a_chosen_burst_stays() {
     let harness = Harness::new();
     assert_has(&harness.get("administrator", "/usage").await, &["href=\"/write-budget\""]);
@@ -71,6 +74,7 @@ async fn staff_set_the_default_and_only_a_chosen_burst_stays() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn doctor_names_who_stays_at_its_limit() {
     let harness = busy_registry();
     let report = operations::run_doctor(&harness.services, false).await.unwrap();

@@ -120,6 +120,7 @@ fn choose(harness: &Harness, name: &str, random: &mut Rng) -> (&'static str, &'s
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_review_shows_what_is_booked_or_reserved() {
     let mut with_money = BTreeMap::<&str, u32>::new();
     for seed in test_support::seeds(SEEDS) {
@@ -188,6 +189,7 @@ async fn the_review_shows_what_is_booked_or_reserved() {
 
 /// The promotion is for two domains.
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_bulk_action_requests_no_approval_that_the_others_would_outdate() {
     let harness = Harness::new();
     create_tld(&harness, 0, &mut Rng::new(1));
@@ -206,6 +208,7 @@ async fn a_bulk_action_requests_no_approval_that_the_others_would_outdate() {
 
 /// The fee is booked only when the lock contacts have confirmed.
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_review_of_a_registry_lock_names_its_fee() {
     let harness = Harness::new();
     create_tld(&harness, 0, &mut Rng::new(1));
@@ -217,6 +220,7 @@ async fn the_review_of_a_registry_lock_names_its_fee() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_repeated_credit_or_debit_gets_a_warning() {
     let harness = Harness::new();
     let currency = registry::billing::Currency::parse("EUR").unwrap();
@@ -258,6 +262,7 @@ async fn a_repeated_credit_or_debit_gets_a_warning() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_form_has_every_vat_rate_and_a_future_one_can_move_or_go() {
     let harness = Harness::new();
     for rates in ["21\n2026-06-01: 23", "21\n2026-07-01: 23", "21"] {

@@ -34,6 +34,7 @@ async fn review(harness: &Harness, path: &str, field: &str, value: &str) -> Test
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_approver_of_a_new_iban_sees_only_the_two_accounts() {
     let harness = Harness::new();
     harness.operate(add_user("second", Role::Administrator, None));
@@ -55,6 +56,7 @@ async fn the_approver_of_a_new_iban_sees_only_the_two_accounts() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_request_of_a_suspended_author_still_has_its_iban() {
     let harness = Harness::new();
     harness.operate(add_user("second", Role::Administrator, None));
@@ -77,6 +79,7 @@ fn request(harness: &Harness, command: Command) -> String {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_move_that_is_now_refused_still_has_its_destination() {
     let harness = Harness::with_old_domains(&["old.example"]);
     harness.operate(add_user("second", Role::Administrator, None));
@@ -87,6 +90,7 @@ async fn a_move_that_is_now_refused_still_has_its_destination() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn destinations_the_clearinghouse_and_keys_are_compared_without_secrets() {
     let harness = Harness::new();
     harness.operate(add_user("second", Role::Administrator, None));
@@ -134,6 +138,7 @@ async fn destinations_the_clearinghouse_and_keys_are_compared_without_secrets() 
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_webhook_is_compared_without_its_path_and_secret() {
     let harness = Harness::new();
     let secret = Document::seal(harness.keys.for_repository("main"), 77, [1; 12], &[7_u8; 32]).unwrap();
@@ -152,6 +157,7 @@ async fn a_webhook_is_compared_without_its_path_and_secret() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_registry_lock_is_compared_without_its_contacts() {
     let harness = Harness::with_old_domains(&["old.example"]);
     harness.operate(add_user("second", Role::Administrator, None));
@@ -164,6 +170,7 @@ async fn a_registry_lock_is_compared_without_its_contacts() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn labels_that_change_alike_share_a_row() {
     let harness = Harness::new();
     harness.operate(add_user("second", Role::Administrator, None));
@@ -176,6 +183,7 @@ async fn labels_that_change_alike_share_a_row() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_basis_follows_a_limit_but_not_the_balance_or_the_time() {
     let harness = Harness::new();
     let currency = Currency::parse("EUR").unwrap();
@@ -213,6 +221,7 @@ async fn the_basis_follows_a_limit_but_not_the_balance_or_the_time() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn every_compared_field_and_kind_has_a_text() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let files = test_support::files_below(&root.join("../operations/src/comparison"));

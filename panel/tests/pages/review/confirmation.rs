@@ -4,6 +4,7 @@ use crate::harness::{Harness, assert_has, confirm, hidden_field};
 use registry::{Actor, Command, contact::ContactDelete};
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn repeated_confirmation_renews_once() {
     let harness = Harness::new();
     let user_name = "alpha-engineer";
@@ -22,6 +23,7 @@ async fn repeated_confirmation_renews_once() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn only_the_author_can_confirm_a_preview() {
     let harness = Harness::new();
     let preview = harness.post("alpha-engineer", "/domains/alpha-name.test/delete", &[]).await;
@@ -40,6 +42,7 @@ async fn only_the_author_can_confirm_a_preview() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn stale_preview_is_shown_again() {
     let harness = Harness::new();
     let user_name = "alpha-engineer";
@@ -61,6 +64,7 @@ async fn stale_preview_is_shown_again() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn no_domain_gets_a_registrant_whose_handle_was_reused_after_the_review() {
     for path in ["/domains/alpha-name.test/update", "/bulk"] {
         let harness = Harness::new();
@@ -78,6 +82,7 @@ async fn no_domain_gets_a_registrant_whose_handle_was_reused_after_the_review() 
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_refused_form_keeps_its_text_and_says_why() {
     let harness = Harness::new();
     let fields = [
@@ -94,6 +99,7 @@ async fn a_refused_form_keeps_its_text_and_says_why() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn sensitive_change_needs_step_up_and_approval() {
     let harness = Harness::new();
     let reason = [("role", "support"), ("reason", "new task")];
@@ -106,6 +112,7 @@ async fn sensitive_change_needs_step_up_and_approval() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn unparsable_input_is_reported() {
     let harness = Harness::new();
     let others = [

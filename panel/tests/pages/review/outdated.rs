@@ -55,6 +55,7 @@ fn name_servers(harness: &Harness) -> Vec<String> {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_new_city_keeps_what_colleagues_save_before_and_during_the_confirmation() {
     let harness = Harness::new();
     let first = edit(&harness, STAFF, "/seller", &[("city", "Utrecht"), ("rate", "21.00")]).await;
@@ -80,6 +81,7 @@ async fn a_new_city_keeps_what_colleagues_save_before_and_during_the_confirmatio
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_node_that_lags_takes_no_change_back() {
     let harness = Harness::new();
     harness.fall_behind();
@@ -93,6 +95,7 @@ async fn a_node_that_lags_takes_no_change_back() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_policy_keeps_the_key_of_a_colleague() {
     let harness = Harness::new();
     let fields = [("redemption_days", "20"), ("title", "Shorter")];
@@ -108,6 +111,7 @@ async fn a_policy_keeps_the_key_of_a_colleague() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_conflict_shows_both_values_and_keeps_the_other_edits() {
     let harness = Harness::new();
     let fields = [("city", "Utrecht"), ("name", "New name"), ("payment_days", "14")];
@@ -128,6 +132,7 @@ async fn a_conflict_shows_both_values_and_keeps_the_other_edits() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn two_edits_of_a_list_are_never_merged() {
     let harness = Harness::new();
     let networks = "/access?form=networks";
@@ -155,6 +160,7 @@ async fn two_edits_of_a_list_are_never_merged() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn an_expired_bulk_review_gives_the_typed_name_servers() {
     let harness = Harness::new();
     let fields = [("names", "alpha-name.test"), ("act", "servers"), ("servers", "ns.one.net")];
@@ -175,6 +181,7 @@ async fn an_expired_bulk_review_gives_the_typed_name_servers() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_moving_balance_outdates_no_review() {
     let harness = with_shop();
     let common = [("currency", "EUR"), ("reason", "agreed")];
@@ -195,6 +202,7 @@ async fn a_moving_balance_outdates_no_review() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn another_credit_limit_outdates_a_review() {
     let harness = Harness::new();
     let set_limit = async |limit: &str| {

@@ -14,6 +14,7 @@ price = [{ currency = "EUR", create = "9000.00", renew = "9.50", transfer = "9.5
 "#;
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_reservation_and_missing_funds_show_at_each_step() {
     let harness = Harness::new();
     harness.create_tld("shop", operations::read_policy(POLICY).policy);
@@ -52,6 +53,7 @@ async fn a_reservation_and_missing_funds_show_at_each_step() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn each_kind_has_a_text() {
     for kind in OverrideKind::ALL {
         assert!(panel::i18n::CATALOG.default_language().has(&format!("override-{kind}")), "{kind}");

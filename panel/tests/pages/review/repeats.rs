@@ -6,6 +6,7 @@ use registry::auth::Role;
 const REASON: (&str, &str) = ("reason", "case 4711");
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn an_equal_request_leads_to_the_one_that_waits() {
     let harness = Harness::new();
     harness.operate(add_user("second", Role::Administrator, None));
@@ -19,6 +20,7 @@ async fn an_equal_request_leads_to_the_one_that_waits() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_change_that_the_leader_has_gets_no_review_at_a_node_that_lags() {
     let harness = Harness::new();
     harness.fall_behind();
@@ -28,6 +30,7 @@ async fn a_change_that_the_leader_has_gets_no_review_at_a_node_that_lags() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_bulk_action_writes_only_the_domains_that_change() {
     let harness = Harness::new();
     let hold = async |names: &str| {
@@ -42,6 +45,7 @@ async fn a_bulk_action_writes_only_the_domains_that_change() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn an_approved_request_no_longer_says_that_it_was_sent_for_approval() {
     let harness = Harness::new();
     harness.operate(add_user("second", Role::Administrator, None));

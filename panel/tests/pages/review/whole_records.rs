@@ -33,6 +33,7 @@ async fn assert_overtaken<M: Mutation>(harness: &Harness, slow: M, fast: M) {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_slower_of_two_edits_fails() {
     let harness = Harness::new();
     let quiet = UpdateSettings { quiet_days: Some(9), ..UpdateSettings::default() };
@@ -53,6 +54,7 @@ async fn the_slower_of_two_edits_fails() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_new_password_outdates_a_request_that_has_the_old_one() {
     let harness = Harness::new();
     harness.operate(prepare(&harness, account("first")).await.command);

@@ -10,6 +10,7 @@ use registry::{
 };
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_new_tld_starts_from_an_example_and_shows_its_timeline() {
     let harness = Harness::new();
     let fields = [("name", "land"), ("example", "nl"), ("data", "maximum"), ("reason", "a new TLD")];
@@ -31,6 +32,7 @@ async fn a_new_tld_starts_from_an_example_and_shows_its_timeline() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_registrar_cancels_a_domain_and_takes_that_back() {
     let harness = Harness::with_old_domains(&["one.example"]);
     let user = "alpha-engineer";
@@ -47,6 +49,7 @@ async fn a_registrar_cancels_a_domain_and_takes_that_back() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_tld_lists_the_price_of_a_transfer_only_if_it_is_charged() {
     for transfer_flat_fee in [false, true] {
         let harness = Harness::new();
@@ -67,6 +70,7 @@ async fn a_tld_lists_the_price_of_a_transfer_only_if_it_is_charged() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_price_list_says_when_a_transfer_is_free() {
     for (transfer_years_max, transfer_flat_fee, expected) in
         [(0, false, [false, false]), (1, false, [true, true]), (0, true, [true, false])]

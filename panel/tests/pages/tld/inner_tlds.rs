@@ -15,6 +15,7 @@ fn create_inner(harness: &Harness, name: &str) {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn one_approval_pauses_the_inner_tlds_that_its_author_saw() {
     let harness = Harness::new();
     assert_lacks(&harness.get(STAFF, "/zones/example?form=pause").await, &["with_inner_tlds"]);
@@ -46,6 +47,7 @@ async fn one_approval_pauses_the_inner_tlds_that_its_author_saw() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_reservation_names_the_inner_tlds_that_still_sell_the_label() {
     let harness = Harness::new();
     create_inner(&harness, "co.example");

@@ -13,6 +13,7 @@ async fn send_and_approve(harness: &Harness, review: &TestResponse) {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn an_upload_in_a_code_page_needs_its_name() {
     let harness = with_shop();
     // books.shop with the note "Łódź", in Windows-1250 and then in base64
@@ -36,6 +37,7 @@ async fn an_upload_in_a_code_page_needs_its_name() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn uploaded_names_are_reserved_found_and_released() {
     let harness = with_shop();
     let mut body = String::new();
@@ -78,6 +80,7 @@ async fn uploaded_names_are_reserved_found_and_released() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_release_of_the_wrong_type_names_the_right_one() {
     let harness = with_shop();
     for (name, kind, wrong) in
@@ -92,6 +95,7 @@ async fn a_release_of_the_wrong_type_names_the_right_one() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn selected_promotions_end_together() {
     let harness = with_shop();
     let read = operations::read_policy(
@@ -115,6 +119,7 @@ async fn selected_promotions_end_together() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_link_to_a_request_confirms_it_only_to_its_author() {
     let harness = with_shop();
     let review = harness.post(STAFF, "/reserved", &[("name", "new.shop"), ("kind", "reserved")]).await;

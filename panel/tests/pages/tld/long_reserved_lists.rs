@@ -9,6 +9,7 @@ use registry::{
 use storage::Read;
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_long_change_shows_its_first_names_and_a_count() {
     let harness = Harness::new();
     let author = Actor::operator("test");
@@ -50,6 +51,7 @@ async fn a_long_change_shows_its_first_names_and_a_count() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn too_many_names_lead_to_the_command_that_takes_them() {
     let harness = Harness::new();
     let names = Vec::from_iter((0..1001).map(|n| format!("name{n}"))).join("\n");

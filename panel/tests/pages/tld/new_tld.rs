@@ -15,6 +15,7 @@ const STAFF: &str = "administrator";
 const REASON: (&str, &str) = ("reason", "the start");
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn an_empty_registry_leads_to_its_first_domain() {
     let harness = Harness::empty();
     let root = Actor::operator("test");
@@ -67,6 +68,7 @@ async fn an_empty_registry_leads_to_its_first_domain() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn opening_without_prices_takes_an_acknowledgement_and_an_approval() {
     let harness = Harness::new();
     let policy = Policy { registrars: AdmittedRegistrars::These(Vec::new()), ..Policy::default() };
@@ -85,6 +87,7 @@ async fn opening_without_prices_takes_an_acknowledgement_and_an_approval() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_tld_that_was_closed_opens_to_the_same_registrars() {
     let harness = Harness::new();
     let registrars = AdmittedRegistrars::These(vec!["alpha".into()]);
@@ -103,6 +106,7 @@ async fn a_tld_that_was_closed_opens_to_the_same_registrars() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_launch_form_adds_moves_and_removes_phases() {
     let harness = Harness::new();
     let send = async |fields: &[(&str, &str)]| {
@@ -130,6 +134,7 @@ async fn the_launch_form_adds_moves_and_removes_phases() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_new_tld_with_an_unusable_reason_is_refused_at_that_field() {
     let harness = Harness::new();
     let too_long = "x".repeat(101);

@@ -8,6 +8,7 @@ use crate::{
 const STAFF: &str = "administrator";
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn price_is_drafted_previewed_and_approved() {
     let harness = Harness::new();
     let user_name = "administrator";
@@ -37,6 +38,7 @@ async fn price_is_drafted_previewed_and_approved() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_draft_keeps_the_work_of_two_users() {
     let harness = Harness::new();
     let begun = harness
@@ -73,6 +75,7 @@ async fn put_in_force(harness: &Harness, draft: &str) {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_draft_replaces_a_colleagues_value_only_if_its_user_says_so() {
     for (form, field, [ours, theirs], rest) in [
         ("rules", "add_grace_days", ["3", "4"], vec![]),
@@ -95,6 +98,7 @@ async fn a_draft_replaces_a_colleagues_value_only_if_its_user_says_so() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_draft_that_a_colleague_has_made_invalid_keeps_its_values() {
     let harness = with_shop();
     let ours = draft(&harness, "rules", &[("transfer_unanswered", "\"reject\""), ("ttl_ns", "600")]).await;
@@ -109,6 +113,7 @@ async fn a_draft_that_a_colleague_has_made_invalid_keeps_its_values() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn author_and_approver_see_the_warnings_about_a_policy() {
     const WARNING: &str = "Announce its end a year before";
     let harness = Harness::new();
@@ -124,12 +129,14 @@ async fn author_and_approver_see_the_warnings_about_a_policy() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_price_form_asks_for_the_price_of_one_restore() {
     let harness = with_shop();
     assert_has(&harness.get(STAFF, "/zones/shop/prices").await, &["Per year.", "Per restore."]);
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_price_form_names_the_first_day_of_each_kind_of_increase() {
     let harness = with_shop();
     assert_has(
@@ -140,6 +147,7 @@ async fn the_price_form_names_the_first_day_of_each_kind_of_increase() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_warning_of_a_short_notice_is_translated() {
     let harness = with_shop();
     let fields = [("currency", "EUR"), ("from", "2026-03-01"), ("renew", "14.00")];
@@ -155,6 +163,7 @@ async fn the_warning_of_a_short_notice_is_translated() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_key_takes_the_values_that_its_kind_offers() {
     use registry::tld::{KEYS, Policy, ValueKind};
     use serde_json::json;

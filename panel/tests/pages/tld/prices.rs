@@ -65,6 +65,7 @@ fn fee(harness: &Harness, registrar: &str, name: &str) -> String {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn two_currencies_three_classes_premium_names_and_a_postponed_rise() {
     let harness = Harness::new();
     let user = staff(&harness);
@@ -119,6 +120,7 @@ async fn two_currencies_three_classes_premium_names_and_a_postponed_rise() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn scheduled_prices_are_withdrawn() {
     let harness = with_shop();
     let user = staff(&harness);
@@ -140,6 +142,7 @@ async fn scheduled_prices_are_withdrawn() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_price_form_offers_the_classes_and_registrars_that_exist() {
     let harness = with_shop();
     let user = staff(&harness);
@@ -158,6 +161,7 @@ async fn the_price_form_offers_the_classes_and_registrars_that_exist() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn premium_names_keep_their_reservation_and_need_one_known_class() {
     let harness = with_shop();
     let user = staff(&harness);
@@ -193,6 +197,7 @@ async fn premium_names_keep_their_reservation_and_need_one_known_class() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_draft_has_its_tld_in_unicode_and_its_errors_in_the_users_language() {
     let harness = Harness::new();
     let create = registry::tld::TldCreate {

@@ -4,6 +4,7 @@ use crate::harness::{Harness, confirm};
 use registry::{Actor, Command, domain};
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn staff_decide_what_registrants_must_prove() {
     let harness = Harness::new();
     let list = harness.get("support", "/verification").await;
@@ -30,6 +31,7 @@ async fn staff_decide_what_registrants_must_prove() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn suspended_domain_is_not_shown_as_delegated() {
     let harness = Harness::new();
     let mut update = domain::DomainUpdate { name: "alpha-asked.secure".into(), ..Default::default() };

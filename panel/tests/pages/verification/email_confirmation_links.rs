@@ -35,6 +35,7 @@ fn is_confirmed(harness: &Harness, handle: &str) -> bool {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn opening_a_link_changes_nothing_and_its_button_confirms() {
     let harness = Harness::new();
     let link = link(&harness, LinkPurpose::Address, &["alpha-owner"], "person@alpha.test");
@@ -55,6 +56,7 @@ async fn opening_a_link_changes_nothing_and_its_button_confirms() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn one_link_is_for_all_registrants_with_its_address_and_for_no_others() {
     let harness = Harness::new();
     let both = ["alpha-owner", "beta-owner"];
@@ -66,6 +68,7 @@ async fn one_link_is_for_all_registrants_with_its_address_and_for_no_others() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn invalid_links_look_alike_and_are_throttled() {
     let harness = Harness::new();
     let good = link(&harness, LinkPurpose::Address, &["alpha-owner"], "person@alpha.test");
@@ -95,6 +98,7 @@ async fn send_results(harness: &Harness, body: &str, (secret, time): (&str, i64)
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn provider_result_counts_once_for_the_current_revision() {
     let harness = Harness::new();
     harness.require_verification(&[Claim::Name, Claim::Phone]);
@@ -136,6 +140,7 @@ async fn provider_result_counts_once_for_the_current_revision() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn log_link_cannot_confirm_an_address() {
     let harness = Harness::new();
     let link = link(&harness, LinkPurpose::Log, &["alpha-owner"], "person@alpha.test");
@@ -145,6 +150,7 @@ async fn log_link_cannot_confirm_an_address() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn several_registrants_and_tlds_reach_the_provider() {
     let harness = Harness::new();
     harness.require_verification(&[Claim::Name]);
@@ -179,6 +185,7 @@ async fn several_registrants_and_tlds_reach_the_provider() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn published_stats_hide_small_numbers() {
     let harness = Harness::new();
     harness.require_verification(&[Claim::Name]);

@@ -10,6 +10,7 @@ use registry::{
 const DOMAIN: &str = "alpha-dns.example";
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_registrar_sees_and_checks_only_its_own_delegations() {
     let harness = Harness::new();
     let name = |text| DomainName::parse(text).unwrap();
@@ -59,6 +60,7 @@ async fn a_registrar_sees_and_checks_only_its_own_delegations() {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn an_operator_starts_one_scan_at_a_time() {
     const SCAN: &str = "/delegations/scan";
     let harness = Harness::with_resolver();

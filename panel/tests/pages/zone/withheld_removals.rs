@@ -22,6 +22,7 @@ fn publish(harness: &Harness) {
 }
 
 #[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_inbox_names_the_source_and_leads_to_the_approval() {
     let harness = Harness::new();
     let alpha = Actor::Registrar(harness.registrar("alpha").0);

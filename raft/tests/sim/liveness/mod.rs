@@ -203,6 +203,7 @@ fn all_kinds() -> impl Iterator<Item = &'static str> {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_healthy_majority_keeps_writing_with_few_elections() {
     let mut runs = Vec::new();
     for seed in seeds(SEEDS) {
@@ -232,6 +233,7 @@ fn a_healthy_majority_keeps_writing_with_few_elections() {
 
 /// Fixed syncs use threads, which must not bring chance in.
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn the_same_seed_gives_the_same_run_with_fixed_syncs() {
     let first = (0..).map(Run::play).find(|run| run.kinds.contains("core syncs in 200 ms")).unwrap();
     let second = Run::play(first.seed);

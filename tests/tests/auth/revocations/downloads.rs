@@ -22,6 +22,7 @@ fn changes(user: &str, lower_role: Role) -> [(Command, bool); 3] {
 }
 
 #[tokio::test]
+#[ignore = "system test: run with tests/run --all"]
 async fn an_export_over_the_admin_api_ends_with_its_access() {
     for (change, goes_on) in changes("ivy", Role::ReadOnly) {
         let scenario = Scenario::new().await;
@@ -41,6 +42,7 @@ async fn an_export_over_the_admin_api_ends_with_its_access() {
 }
 
 #[tokio::test]
+#[ignore = "system test: run with tests/run --all"]
 async fn a_download_from_the_panel_ends_with_its_access() {
     for (change, goes_on) in changes("ada", Role::Accountant) {
         let scenario = Scenario::new().await;

@@ -46,6 +46,7 @@ async fn differences(
 }
 
 #[tokio::test(start_paused = true)]
+#[ignore = "system test: run with tests/run --all"]
 async fn each_revocation_ends_what_the_table_says_also_at_a_node_that_was_cut_off() {
     let mut found = Vec::new();
     for &revocation in test_support::by_size(&MAIN_REVOCATIONS[..], &Revocation::ALL[..]) {
@@ -70,6 +71,7 @@ async fn each_revocation_ends_what_the_table_says_also_at_a_node_that_was_cut_of
 }
 
 #[tokio::test(start_paused = true)]
+#[ignore = "system test: run with tests/run --all"]
 async fn a_cut_off_node_opens_no_link_and_shows_pages_for_30_seconds() {
     let scenario = Scenario::new().await;
     scenario.node.set_link(Link::CutOff);

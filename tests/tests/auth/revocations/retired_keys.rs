@@ -25,6 +25,7 @@ fn resend(fixture: &Fixture, links: Vec<AwaitedLink>) -> Vec<&'static str> {
 }
 
 #[tokio::test(start_paused = true)]
+#[ignore = "system test: run with tests/run --all"]
 async fn awaited_links_are_mailed_again_unless_they_are_newer_or_void() {
     let scenario = Scenario::new().await;
     let fixture = &scenario.fixture;
@@ -43,6 +44,7 @@ async fn awaited_links_are_mailed_again_unless_they_are_newer_or_void() {
 }
 
 #[tokio::test(start_paused = true)]
+#[ignore = "system test: run with tests/run --all"]
 async fn an_old_key_signs_no_registrant_link_beyond_an_hour_after_the_rotation() {
     let scenario = Scenario::new().await;
     scenario.revoke(Revocation::RotateKey);
@@ -55,6 +57,7 @@ async fn an_old_key_signs_no_registrant_link_beyond_an_hour_after_the_rotation()
 }
 
 #[tokio::test(start_paused = true)]
+#[ignore = "system test: run with tests/run --all"]
 async fn a_sealed_form_field_outlives_a_rotation_but_not_its_key() {
     for (revocation, status) in [(Revocation::RotateKey, 303), (Revocation::RetireKey, 422)] {
         let scenario = Scenario::new().await;

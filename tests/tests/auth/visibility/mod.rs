@@ -24,6 +24,7 @@ use test_support::{assert_reached, by_size, seeds};
 const STEPS: usize = 70;
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_registrar_sees_nothing_of_another_beyond_what_the_manual_lists() {
     let mut findings = Findings::default();
     let mut events = BTreeSet::new();

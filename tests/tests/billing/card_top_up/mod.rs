@@ -162,6 +162,7 @@ impl TopUps {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn each_amount_of_a_top_up_is_posted_once() {
     let mut registry = TestCluster::start(3, 0);
     admin(&registry, "billing account alpha EUR");

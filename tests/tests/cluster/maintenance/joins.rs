@@ -9,6 +9,7 @@ use std::fs;
 use tests::test_cluster::TestCluster;
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_second_voter_stays_a_learner_behind_a_firewall_and_with_a_wrong_clock() {
     let mut registry = TestCluster::start(1, 0);
     add_voter(&registry, 2);
@@ -30,9 +31,10 @@ fn a_second_voter_stays_a_learner_behind_a_firewall_and_with_a_wrong_clock() {
     assert_eq!(voter_sets(&registry, 1), json!([[1, 2]]));
 }
 
+/// CI runs `a_newcomer_notices_its_vote_without_an_answer` instead.
 #[test]
-#[ignore = "full size"]
-fn a_newcomer_that_is_elected_during_its_promotion_opens_its_ports() {
+#[ignore = "full size: run with tests/run --full-size"]
+fn full_size_a_newcomer_that_is_elected_during_its_promotion_opens_its_ports() {
     assert!((0..5).any(|_| kill_leader_during_promotion() == 4), "the newcomer never won");
 }
 

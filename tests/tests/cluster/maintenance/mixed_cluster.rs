@@ -7,6 +7,7 @@ use tests::{
 };
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_voter_joins_moves_and_is_removed_under_a_leader_of_the_other_release() {
     if !is_built(LAST_RELEASE) {
         return;

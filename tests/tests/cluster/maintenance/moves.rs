@@ -22,9 +22,11 @@ fn boot_copy(registry: &TestCluster, node: u64) -> Process {
     Process::spawn(run_command(THIS_RELEASE, &config, node).stderr(log))
 }
 
+/// CI runs `neither_a_follower_nor_the_leader_moves_to_a_blocked_address` and
+/// `a_copy_is_refused_but_one_process_may_answer_at_two_addresses` instead.
 #[test]
-#[ignore = "full size"]
-fn a_voter_keeps_its_place_against_a_blocked_address_and_a_copy() {
+#[ignore = "full size: run with tests/run --full-size"]
+fn full_size_a_voter_keeps_its_place_against_a_blocked_address_and_a_copy() {
     let mut registry = TestCluster::start(3, 0);
     registry.kill(3);
     change_port(&registry, 3, 7001, 7005);

@@ -10,6 +10,7 @@ const CAN_STOP: [&str; 3] = ["cluster", "can-stop", "2"];
 const REMOVE: [&str; 4] = ["cluster", "remove-node", "2", "--yes"];
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_healthy_voter_is_removed_beside_a_sick_one_only_by_force() {
     let mut registry = TestCluster::start(3, 0);
     make_leader(&registry, 1);
@@ -45,9 +46,10 @@ fn a_healthy_voter_is_removed_beside_a_sick_one_only_by_force() {
     assert_eq!(voter_sets(&registry, 1), json!([[1, 2]]));
 }
 
+/// CI runs `of_two_removals_that_were_checked_together_only_one_counts` instead.
 #[test]
-#[ignore = "full size"]
-fn simultaneous_removals_leave_a_working_majority() {
+#[ignore = "full size: run with tests/run --full-size"]
+fn full_size_simultaneous_removals_leave_a_working_majority() {
     let mut registry = TestCluster::start(5, 0);
     make_leader(&registry, 1);
     registry.kill(5);

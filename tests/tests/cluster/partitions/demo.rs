@@ -4,6 +4,7 @@ use super::Edge;
 use tests::test_cluster::{TestCluster, http, whois};
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn dev_serves_two_partitions_at_one_edge_also_after_a_restart() {
     let mut registry = TestCluster::start_with_partitions();
     let edge = Edge::of(&registry);

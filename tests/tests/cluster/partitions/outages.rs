@@ -226,6 +226,7 @@ impl Setup {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_partition_that_is_down_or_behind_denies_nothing_and_affects_no_other() {
     let mut setup = Setup::new();
     admin_args(&setup.south, &["registrar", "create", "delta", "--name", "Delta Ltd"]);
@@ -273,6 +274,7 @@ fn a_partition_that_is_down_or_behind_denies_nothing_and_affects_no_other() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn the_edge_runs_without_its_first_partition_but_not_with_a_wrong_file() {
     let mut setup = Setup::new();
     fs::write(setup.north.data_dir.join("node-2/withdrawn"), "its digest differs\n").unwrap();

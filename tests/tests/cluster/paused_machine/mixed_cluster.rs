@@ -7,6 +7,7 @@ use tests::{
 };
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_voter_of_the_last_release_is_a_witness() {
     if !is_built(LAST_RELEASE) {
         return;

@@ -58,6 +58,7 @@ fn assert_leads_and_writes(registry: &TestCluster, node: u64) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn paused_voters_write_again_without_the_operator() {
     for (voters, edges) in by_size(vec![(1, 0)], vec![(1, 0), (3, 1)]) {
         let mut registry = TestCluster::start(voters, edges);

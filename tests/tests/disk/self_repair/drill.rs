@@ -16,6 +16,7 @@ fn drill(registry: &TestCluster) -> (bool, String) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn drill_damages_one_follower_and_only_if_that_is_safe() {
     let mut registry = TestCluster::start(3, 0);
     registry.session(3, "alpha").register("quartz.example");

@@ -49,6 +49,7 @@ fn wait_repaired(registry: &TestCluster, node: u64) {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_damaged_node_repairs_itself_once_a_day() {
     let mut registry = TestCluster::start(3, 1);
     registry.session(1, "alpha").register("quartz.example");
@@ -100,6 +101,7 @@ fn a_damaged_node_repairs_itself_once_a_day() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn voters_get_a_lost_or_damaged_state_file_back() {
     on_new_and_restored(3, |mut registry| {
         registry.session(1, "alpha").register("quartz.example");
@@ -119,6 +121,7 @@ fn voters_get_a_lost_or_damaged_state_file_back() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_voter_whose_peers_are_down_rebuilds_its_state() {
     let mut registry = TestCluster::start(3, 0);
     registry.session(1, "alpha").register("quartz.example");
@@ -133,6 +136,7 @@ fn a_voter_whose_peers_are_down_rebuilds_its_state() {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn a_single_voter_without_backups_stops_if_its_log_was_purged() {
     let mut registry = TestCluster::start(1, 0);
     assert!(registry.stop());

@@ -32,6 +32,7 @@ fn move_behind_firewall(registry: &mut TestCluster) -> FaultProxy {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn follower_that_cannot_forward_is_not_ready_and_the_leader_hands_over() {
     let mut registry = TestCluster::start(3, 0);
     let firewall = move_behind_firewall(&mut registry);

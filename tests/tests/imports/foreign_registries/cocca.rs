@@ -8,6 +8,7 @@ use tests::test_cluster::TestCluster;
 const FILES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/imports/foreign_registries/cocca");
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn imports_a_cocca_export() {
     let registry = TestCluster::start_with_fixed_clock(1, NOW);
     admin(&registry, "tld create moved --open");

@@ -27,6 +27,7 @@ fn read(path: impl AsRef<Path>) -> String {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn imports_from_the_php_version() {
     let Some(database) = MariaDb::start() else { return };
     database.sql(include_str!("php_tables.sql"));

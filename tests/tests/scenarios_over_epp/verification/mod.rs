@@ -46,6 +46,7 @@ fn play(scenario: &Scenario) -> Vec<Document> {
 }
 
 #[test]
+#[ignore = "system test: run with tests/run --all"]
 fn verification_scenarios_pass_over_epp() {
     let stride = test_support::by_size(3, 1);
     let scenarios: Vec<_> = verification::scenarios().into_iter().step_by(stride).collect();

@@ -104,6 +104,7 @@ async fn random_step(operator: &mut Operator<'_>) {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn accepted_maintenance_never_stops_the_writes() {
     let seeds = seeds(by_size(3, SEEDS_FOR_ALL_KINDS as u64));
     let runs = seeds.clone().count();

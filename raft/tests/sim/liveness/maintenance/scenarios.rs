@@ -31,6 +31,7 @@ async fn send(operator: &Operator<'_>, from: u64, to: u64, request: Vec<u8>) -> 
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_newcomer_stays_a_learner_until_its_clock_disk_and_links_work() {
     for fault in [None, Some(Fault::HungLog), Some(Fault::LosesLarge(vec![(1, 2)]))] {
         simulate(1, async |operator: &mut Operator<'_>| {
@@ -54,6 +55,7 @@ fn a_newcomer_stays_a_learner_until_its_clock_disk_and_links_work() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_newcomer_that_refuses_the_probe_stays_a_learner() {
     simulate(1, async |operator: &mut Operator<'_>| {
         let id = operator.allocate(RaftRole::Voter).await.unwrap();
@@ -67,6 +69,7 @@ fn a_newcomer_that_refuses_the_probe_stays_a_learner() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_newcomer_whose_own_large_messages_are_lost_does_not_ask_for_its_vote() {
     simulate(1, async |operator: &mut Operator<'_>| {
         let id = operator.allocate(RaftRole::Voter).await.unwrap();
@@ -77,6 +80,7 @@ fn a_newcomer_whose_own_large_messages_are_lost_does_not_ask_for_its_vote() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_listed_newcomer_with_an_empty_log_takes_part_without_a_leader() {
     simulate(2, async |operator: &mut Operator<'_>| {
         let world = operator.world;
@@ -99,6 +103,7 @@ fn a_listed_newcomer_with_an_empty_log_takes_part_without_a_leader() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_newcomer_notices_its_vote_without_an_answer() {
     simulate(1, async |operator: &mut Operator<'_>| {
         let id = operator.allocate(RaftRole::Voter).await.unwrap();
@@ -114,6 +119,7 @@ fn a_newcomer_notices_its_vote_without_an_answer() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_newcomer_keeps_asking_until_its_promotion_is_committed() {
     simulate(1, async |operator: &mut Operator<'_>| {
         let id = operator.allocate(RaftRole::Voter).await.unwrap();
@@ -131,6 +137,7 @@ fn a_newcomer_keeps_asking_until_its_promotion_is_committed() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_newcomer_finds_voters_that_have_moved_since_its_invitation() {
     simulate(1, async |operator: &mut Operator<'_>| {
         operator.allocate(RaftRole::Voter).await.unwrap();
@@ -139,6 +146,7 @@ fn a_newcomer_finds_voters_that_have_moved_since_its_invitation() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn can_stop_sees_a_pause_before_the_next_probe() {
     simulate(3, async |operator: &mut Operator<'_>| {
         let world = operator.world;
@@ -155,6 +163,7 @@ fn can_stop_sees_a_pause_before_the_next_probe() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_removal_notices_a_disk_that_has_just_begun_to_hang() {
     simulate(3, async |operator: &mut Operator<'_>| {
         let followers = followers(operator);
@@ -165,6 +174,7 @@ fn a_removal_notices_a_disk_that_has_just_begun_to_hang() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_dead_voter_is_not_removed_beside_a_wrong_clock() {
     simulate(3, async |operator: &mut Operator<'_>| {
         let followers = followers(operator);
@@ -176,6 +186,7 @@ fn a_dead_voter_is_not_removed_beside_a_wrong_clock() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn neither_a_follower_nor_the_leader_moves_to_a_blocked_address() {
     simulate(1, async |operator: &mut Operator<'_>| {
         let standby = operator.allocate(RaftRole::Standby).await.unwrap();
@@ -189,6 +200,7 @@ fn neither_a_follower_nor_the_leader_moves_to_a_blocked_address() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_move_that_the_node_never_heard_of_is_taken_back() {
     simulate(3, async |operator: &mut Operator<'_>| {
         let world = operator.world;
@@ -208,6 +220,7 @@ fn a_move_that_the_node_never_heard_of_is_taken_back() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_copy_is_refused_but_one_process_may_answer_at_two_addresses() {
     simulate(2, async |operator: &mut Operator<'_>| {
         let world = operator.world;
@@ -226,6 +239,7 @@ fn a_copy_is_refused_but_one_process_may_answer_at_two_addresses() {
 }
 
 #[test]
+#[ignore = "slow: run with tests/run --all"]
 fn a_member_that_refuses_to_name_its_address_does_not_move() {
     simulate(3, async |operator: &mut Operator<'_>| {
         let world = operator.world;
