@@ -12,7 +12,7 @@ use crate::{
 };
 use admin::CallError;
 use clap::{Arg, ArgAction, ArgMatches, Command, CommandFactory, error::ErrorKind};
-use operations::DryRunReport;
+use operations::dry_run::DryRunReport;
 
 /// The id of the global flag. A command that has a flag with this id does its dry run itself.
 const ID: &str = "dry_run";
@@ -181,7 +181,7 @@ pub fn render(report: &DryRunReport) -> Result<CommandOutput, CliError> {
         changes.extend(object.changes.iter().map(|change| format!("{}: {change}", object.object)));
     }
 
-    let effects = operations::effects_beyond(&report.effects, &report.objects);
+    let effects = operations::comparison::effects_beyond(&report.effects, &report.objects);
     let mut text = KeyValues::default()
         .with_each("would", effects.iter().take(LINES_MAX))
         .with_each("would change", changes.iter().take(LINES_MAX))

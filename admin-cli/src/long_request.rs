@@ -2,7 +2,7 @@
 
 use crate::output::{Progress, result::CliError};
 use admin::{CallError, Client};
-use operations::{Operation, ProgressLine};
+use operations::{Operation, progress_stream::ProgressLine};
 use serde::de::DeserializeOwned;
 
 /// `R` is the reply in the last line of the stream.

@@ -22,7 +22,7 @@ use crate::{
     output::result::{CliError, CommandOutput},
 };
 use clap::{Arg, ArgAction, ArgMatches, CommandFactory, FromArgMatches, Parser, Subcommand};
-use operations::command_hint;
+use config::command_hint;
 use std::process::ExitCode;
 use target_node::TargetNode;
 

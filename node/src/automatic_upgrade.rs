@@ -6,7 +6,7 @@ use crate::{
     jobs::{JobError, Jobs},
 };
 use job::{JobProgress, JobSpec};
-use operations::UpgradeStatus;
+use operations::cluster::UpgradeStatus;
 use registry::{
     Backend, Command, Freshness,
     cluster::upgrade::{self, UpgradeNote},

@@ -4,7 +4,7 @@ use crate::consensus::RaftNode;
 use config::{CertificateSource, ClusterFile, ServerChain, TlsService, paths};
 use epp::OpenSessions;
 use futures_util::future::join_all;
-use operations::{EppEndpoint, EppSessions};
+use operations::node_control::{EppEndpoint, EppSessions};
 use raft::RaftRole;
 use registry::RegistrarId;
 use std::{collections::BTreeMap, fs, time::Duration};

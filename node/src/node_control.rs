@@ -13,8 +13,13 @@ use async_trait::async_trait;
 use command_log::{CommandLog, CommandPage, CommandSearch};
 use config::BootstrapManifest;
 use operations::{
-    BackupStatus, ClusterMembership, ClusterStatus, ControlError, DigestReport, DrillKind, DrillReport,
-    ElectionRecord, MemberDigest, NodeControl, NodeKeys, SecondaryView, UnusableClock,
+    NodeControl,
+    cluster::{
+        BackupStatus, ClusterMembership, ClusterStatus, DigestReport, DrillKind, DrillReport, MemberDigest,
+        UnusableClock,
+    },
+    node_control::{ControlError, ElectionRecord, NodeKeys},
+    zone::SecondaryView,
 };
 use raft::{DigestComparison, DigestReply, RaftStatus};
 use registry::zone::{Finding, ScanTarget, SigningStatus};
@@ -70,15 +75,19 @@ impl NodeControl for NodeController {
         self.fleet.cluster_status(&self.fleet.timed_out()).await
     }
 
-    async fn set_drained(&self, id: u64, is_drained: bool) -> Result<operations::DrainStatus, ControlError> {
+    async fn set_drained(
+        &self,
+        id: u64,
+        is_drained: bool,
+    ) -> Result<operations::cluster::DrainStatus, ControlError> {
         Ok(self.fleet.set_drained(id, is_drained).await?)
     }
 
-    async fn observe(&self, cluster: &ClusterStatus, is_requested: bool) -> operations::Observations {
+    async fn observe(&self, cluster: &ClusterStatus, is_requested: bool) -> operations::doctor::Observations {
         self.observer.observe(cluster, is_requested).await
     }
 
-    async fn record_primaries(&self, provider: &str, generated: operations::GeneratedPrimaries) {
+    async fn record_primaries(&self, provider: &str, generated: operations::doctor::GeneratedPrimaries) {
         let observer = self.observer.clone();
         let provider = provider.to_owned();
         // It waits for the disk, and logs its own failure.
@@ -115,7 +124,7 @@ impl NodeControl for NodeController {
         })
     }
 
-    async fn trace_write(&self) -> Result<operations::WriteTrace, operations::ApiError> {
+    async fn trace_write(&self) -> Result<operations::cluster::WriteTrace, operations::ApiError> {
         self.fleet.trace_write(self.svtrids.next()).await
     }
 
@@ -170,7 +179,7 @@ impl NodeControl for NodeController {
         }
     }
 
-    async fn jobs(&self, silent: &[u64]) -> (Vec<operations::JobView>, Vec<u64>) {
+    async fn jobs(&self, silent: &[u64]) -> (Vec<operations::cluster::JobView>, Vec<u64>) {
         if self.is_edge() {
             return (cluster_job_status::own_jobs(self.cluster.id(), &self.job_registry), Vec::new());
         }
@@ -184,19 +193,22 @@ impl NodeControl for NodeController {
     async fn epp_sessions(
         &self,
         registrar: registry::RegistrarId,
-    ) -> (Vec<operations::EppSessions>, Vec<u64>) {
+    ) -> (Vec<operations::node_control::EppSessions>, Vec<u64>) {
         crate::epp_connections::cluster_sessions(&self.cluster, &self.epp_sessions, registrar).await
     }
 
-    async fn registrar_load(&self, only: Option<registry::RegistrarId>) -> operations::ClusterLoad {
+    async fn registrar_load(
+        &self,
+        only: Option<registry::RegistrarId>,
+    ) -> operations::node_control::ClusterLoad {
         self.fleet.cluster_load(only).await
     }
 
-    async fn traffic(&self) -> Vec<operations::MemberTraffic> {
+    async fn traffic(&self) -> Vec<operations::cluster::MemberTraffic> {
         self.fleet.traffic().await
     }
 
-    async fn epp_endpoint(&self) -> Option<operations::EppEndpoint> {
+    async fn epp_endpoint(&self) -> Option<operations::node_control::EppEndpoint> {
         crate::epp_connections::endpoint(&self.file, self.cluster.id()).await
     }
 
@@ -235,7 +247,7 @@ impl NodeControl for NodeController {
         &self,
         by: Option<registry::RegistrarId>,
         target: ScanTarget,
-    ) -> Result<(Vec<Finding>, bool), operations::DelegationCheckError> {
+    ) -> Result<(Vec<Finding>, bool), operations::zone::DelegationCheckError> {
         let result = self.dns_checks.check_domain(by, &target).await?;
         Ok((result.findings, result.has_changed_ds))
     }
@@ -277,7 +289,7 @@ impl NodeControl for NodeController {
         Ok(())
     }
 
-    fn data_check(&self) -> operations::DataCheckState {
+    fn data_check(&self) -> operations::integrity::DataCheckState {
         self.data_checker.state()
     }
 
@@ -314,7 +326,7 @@ impl NodeControl for NodeController {
     fn deposit_services(
         &self,
         view: &storage::View,
-    ) -> Result<operations::DepositServices, storage::StorageError> {
+    ) -> Result<operations::migration::DepositServices, storage::StorageError> {
         crate::duties::deposit_services(view, self.rdap_url.as_deref())
     }
 

@@ -5,8 +5,35 @@
 //! rules also decide which commands need approval. Reading approvals needs what [`can_read_approvals`] says.
 
 use crate::{
-    dispatch::{self, catalog},
-    *,
+    Operation,
+    audit::*,
+    auth::*,
+    billing::*,
+    bulk::*,
+    cases::*,
+    clearinghouse::*,
+    cluster::*,
+    contact::*,
+    disclosure::*,
+    dispatch::{self, OperationVisitor, catalog},
+    doctor::*,
+    domain::*,
+    duties::*,
+    host::*,
+    integrity::*,
+    launch::*,
+    mail::*,
+    migration::*,
+    notices::*,
+    operation::{OperationKind, Receipt},
+    privacy::*,
+    registrar::*,
+    registry_lock::*,
+    reports::*,
+    sandbox::*,
+    tld::*,
+    verification::*,
+    zone::*,
 };
 use registry::auth::Permission;
 

@@ -1,13 +1,14 @@
 //! Who runs an operation, on which state, and how its commands are submitted.
 
 use crate::{
-    ApiError, ApiErrorKind, BoxFuture, Prepared, RequestLog, Services, SubmittedCommand,
-    api_error::superseded,
-    can_await_approval,
+    ApiError,
+    api_error::{ApiErrorKind, superseded},
+    audit::RequestLog,
+    auth::{can_await_approval, unique_approval_request},
     dry_run::{DryRunLog, overrides::ReplyNotices},
     edge,
-    operation::with_valid_reason,
-    unique_approval_request,
+    operation::{Prepared, SubmittedCommand, with_valid_reason},
+    shared_services::{BoxFuture, Services},
 };
 use parking_lot::Mutex;
 use registry::{

@@ -1,13 +1,16 @@
 //! Runs the operation that a request names. The macro `catalog!` turns each line of the catalog into code.
 
 use crate::{
-    AcceptClock, ApiError, ApiErrorKind, BoxFuture, Chunks, Context, Mutation, Operation, OperationKind,
-    Prepared, Query, RequestLog, ShowClock, ShowClusterStatus, Stream, Workflow,
+    ApiError, Context, Mutation, Operation, Query, Stream, Workflow,
+    api_error::ApiErrorKind,
+    audit::RequestLog,
     auth::guarded_stream::while_authorized,
     catalog::ROUTES,
+    cluster::{AcceptClock, ShowClock, ShowClusterStatus},
     dry_run::{DRY_RUN_PREFIX, DryRunLog, has_dry_run},
     edge,
-    operation::MutationReply,
+    operation::{Chunks, MutationReply, OperationKind, Prepared},
+    shared_services::BoxFuture,
 };
 use registry::{
     Freshness,
@@ -28,7 +31,7 @@ pub enum OperationOutput {
     Stream(Chunks),
 }
 
-/// Is called for each operation by [`each_operation`](crate::each_operation).
+/// Is called for each operation by [`each_operation`](crate::catalog::each_operation).
 pub trait OperationVisitor {
     fn operation<O: Operation>(&mut self);
 }

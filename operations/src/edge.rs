@@ -1,6 +1,10 @@
 //! What an edge serves of the admin API. Its state has no users, and nothing else that operations read.
 
-use crate::{ApiError, ApiErrorKind, DrainNode, Operation, ShowClusterStatus, ShowJobs, UndrainNode};
+use crate::{
+    ApiError, Operation,
+    api_error::ApiErrorKind,
+    cluster::{DrainNode, ShowClusterStatus, ShowJobs, UndrainNode},
+};
 
 const OPERATIONS: [&str; 4] = [ShowClusterStatus::NAME, DrainNode::NAME, UndrainNode::NAME, ShowJobs::NAME];
 

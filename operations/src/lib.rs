@@ -1,92 +1,56 @@
 //! What staff can do with the registry. The HTTP API, `namingo-admin` and the control panel all use these declarations.
 //!
-//! An operation is a request struct, its reply, and one line in `catalog.rs` with its route and permission. It implements
+//! An operation is a request struct, its reply, and one line in [`catalog`] with its route and permission. It implements
 //! [`Query`], [`Mutation`], [`Workflow`] or [`Stream`], and runs in a [`Context`]. Transports parse, authenticate and
 //! render; the rules are in `registry`. The node provides everything else through [`NodeControl`].
+//!
+//! Each subject is a module with its requests and replies, such as [`tld`] or [`billing`]. They share [`operation`] and
+//! [`values`]. A transport needs [`dispatch`], and a node [`node_control`] and [`shared_services`].
 
-mod api_error;
-mod audit;
-mod auth;
-mod billing;
-mod bulk;
-mod cases;
-mod catalog;
-mod clearinghouse;
-mod cluster;
-mod comparison;
-mod contact;
+pub mod api_error;
+pub mod audit;
+pub mod auth;
+pub mod billing;
+pub mod bulk;
+pub mod cases;
+pub mod catalog;
+pub mod clearinghouse;
+pub mod cluster;
+pub mod comparison;
+pub mod contact;
 mod context;
-mod disclosure;
-mod dispatch;
-mod doctor;
-mod domain;
-mod dry_run;
-mod duties;
+pub mod disclosure;
+pub mod dispatch;
+pub mod doctor;
+pub mod domain;
+pub mod dry_run;
+pub mod duties;
 mod edge;
-mod finding_text;
-mod host;
-pub(crate) mod integrity;
-mod launch;
-mod mail;
-mod migration;
-mod node_control;
-mod notices;
-mod object_lists;
-mod openapi;
-mod operation;
-mod privacy;
-mod progress_stream;
-mod registrar;
-mod registry_lock;
-mod reports;
-mod sandbox;
-mod shared_services;
-mod tld;
+pub mod host;
+pub mod integrity;
+pub mod launch;
+pub mod mail;
+pub mod migration;
+pub mod node_control;
+pub mod notices;
+pub mod openapi;
+pub mod operation;
+pub mod privacy;
+pub mod progress_stream;
+pub mod registrar;
+pub mod registry_lock;
+pub mod reports;
+pub mod sandbox;
+pub mod shared_services;
+pub mod tld;
 pub mod values;
-mod verification;
-mod webhook;
-mod zone;
+pub mod verification;
+pub mod webhook;
+pub mod zone;
 
-pub use api_error::*;
-pub use audit::*;
-pub use auth::*;
-pub use billing::*;
-pub use bulk::*;
-pub use cases::*;
-pub use catalog::*;
-pub use clearinghouse::*;
-pub use cluster::*;
-pub use comparison::*;
-pub use config::{CertificateError, ClientCertificate, command_hint};
-pub use contact::*;
-pub use context::*;
-pub use disclosure::*;
-pub use dispatch::*;
-pub use doctor::*;
-pub use domain::*;
-pub use dry_run::*;
-pub use duties::*;
-pub use finding_text::{FilledVariable, FindingText, TextValue};
-pub use host::*;
-pub use integrity::*;
-pub use launch::*;
-pub use mail::*;
-pub use migration::*;
-pub use node_control::*;
-pub use notices::*;
-pub use object_lists::OBJECTS_LISTED_DEFAULT;
-pub use openapi::*;
-pub use operation::*;
-pub use privacy::*;
-pub use progress_stream::ProgressLine;
-pub use registrar::*;
-pub use registry::TimeSpan;
-pub use registry_lock::*;
-pub use reports::*;
-pub use sandbox::*;
-pub use shared_services::*;
-pub use tld::*;
-pub use values::*;
-pub use verification::*;
-pub use webhook::*;
-pub use zone::*;
+pub use crate::{
+    api_error::ApiError,
+    context::{Context, Principal},
+    node_control::NodeControl,
+    operation::{Mutation, Operation, Query, Stream, Workflow},
+};

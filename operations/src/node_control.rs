@@ -1,8 +1,10 @@
 //! What only the node can do: consensus, sealing keys, backups, drills, mail and DNS.
 
 use crate::{
-    BackupStatus, ClusterMembership, ClusterStatus, DelegationCheckError, DigestReport, DrillKind,
-    DrillReport, JobView, SecondaryView,
+    cluster::{
+        BackupStatus, ClusterMembership, ClusterStatus, DigestReport, DrillKind, DrillReport, JobView,
+    },
+    zone::{DelegationCheckError, SecondaryView},
 };
 use async_trait::async_trait;
 use command_log::{CommandPage, CommandSearch};
@@ -86,17 +88,21 @@ pub trait NodeControl: Send + Sync {
     }
 
     /// Begins or ends a node's drain. Waits a moment for it to hand over leadership.
-    async fn set_drained(&self, _id: u64, _is_drained: bool) -> Result<crate::DrainStatus, ControlError> {
+    async fn set_drained(
+        &self,
+        _id: u64,
+        _is_drained: bool,
+    ) -> Result<crate::cluster::DrainStatus, ControlError> {
         Err("this node can't be drained".into())
     }
 
     /// Looks at the nodes and the network for `doctor`. `is_requested`: a user waits for the result.
-    async fn observe(&self, _cluster: &ClusterStatus, _is_requested: bool) -> crate::Observations {
-        crate::Observations::default()
+    async fn observe(&self, _cluster: &ClusterStatus, _is_requested: bool) -> crate::doctor::Observations {
+        crate::doctor::Observations::default()
     }
 
     /// Keeps for `doctor` which nodes the generated files of a provider list.
-    async fn record_primaries(&self, _provider: &str, _generated: crate::GeneratedPrimaries) {}
+    async fn record_primaries(&self, _provider: &str, _generated: crate::doctor::GeneratedPrimaries) {}
 
     /// Whom the admin API would take this certificate for. `None`: it would refuse the connection.
     fn identity_of(&self, _certificate: &config::ClientCertificate) -> Option<config::PeerIdentity> {
@@ -119,7 +125,7 @@ pub trait NodeControl: Send + Sync {
     }
 
     /// Sends a write that changes no object, and follows it to every node.
-    async fn trace_write(&self) -> Result<crate::WriteTrace, crate::ApiError> {
+    async fn trace_write(&self) -> Result<crate::cluster::WriteTrace, crate::ApiError> {
         Err(Unavailable::NoLeader.into())
     }
 
@@ -165,7 +171,7 @@ pub trait NodeControl: Send + Sync {
     }
 
     /// The public queries of each member.
-    async fn traffic(&self) -> Vec<crate::MemberTraffic> {
+    async fn traffic(&self) -> Vec<crate::cluster::MemberTraffic> {
         Vec::new()
     }
 
@@ -219,8 +225,8 @@ pub trait NodeControl: Send + Sync {
         Err("this node checks no data".into())
     }
 
-    fn data_check(&self) -> crate::DataCheckState {
-        crate::DataCheckState::default()
+    fn data_check(&self) -> crate::integrity::DataCheckState {
+        crate::integrity::DataCheckState::default()
     }
 
     /// The public settings of this node's `cluster.toml`, which apply until the cluster has stored its own.
@@ -249,13 +255,16 @@ pub trait NodeControl: Send + Sync {
     }
 
     /// What deposits say about this node's EPP and RDAP.
-    fn deposit_services(&self, _view: &View) -> Result<crate::DepositServices, storage::StorageError> {
-        Ok(crate::DepositServices::default())
+    fn deposit_services(
+        &self,
+        _view: &View,
+    ) -> Result<crate::migration::DepositServices, storage::StorageError> {
+        Ok(crate::migration::DepositServices::default())
     }
 
     /// What webhooks may call besides HTTPS at global addresses.
-    fn webhooks_config(&self) -> crate::WebhooksConfig {
-        crate::WebhooksConfig::default()
+    fn webhooks_config(&self) -> config::WebhooksConfig {
+        config::WebhooksConfig::default()
     }
 
     /// The SMTP server, if the node has one.

@@ -1,8 +1,10 @@
 //! Announces maintenance, and sends notices to registrars.
 
 use crate::{
-    ApiError, Context, DateTime, Mutation, Open, Prepared, Query, SubmittedCommand, operation::MutationReply,
+    ApiError, Context, Mutation, Query,
+    operation::{MutationReply, Prepared, SubmittedCommand},
     tld::show::find_tld,
+    values::{DateTime, Open},
 };
 use clap::Args;
 use registry::{
@@ -34,7 +36,7 @@ pub struct ScheduleMaintenance {
     #[arg(long = "system", value_name = "NAME[=IMPACT]", required = true)]
     pub systems: Vec<String>,
     /// Only this TLD is affected, and only its registrars are notified
-    #[serde(default, deserialize_with = "crate::any_script::a_labels")]
+    #[serde(default, deserialize_with = "crate::values::any_script::a_labels")]
     #[arg(long = "tld", value_name = "TLD")]
     pub tlds: Vec<String>,
     /// It was not planned

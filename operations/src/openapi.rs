@@ -2,7 +2,11 @@
 //! its descriptions. `docs/reference/openapi.json` is a copy.
 
 use crate::{
-    ApiError, DryRunReport, Operation, OperationKind, OperationVisitor, dry_run::has_dry_run, each_operation,
+    ApiError, Operation,
+    catalog::each_operation,
+    dispatch::OperationVisitor,
+    dry_run::{DryRunReport, has_dry_run},
+    operation::OperationKind,
 };
 use registry::auth::Permission;
 use schemars::{Schema, SchemaGenerator, generate::SchemaSettings, transform::RecursiveTransform};

@@ -1,6 +1,6 @@
 //! The four kinds of operations, and what they produce.
 
-use crate::{ApiError, ApiErrorKind, Context};
+use crate::{ApiError, Context, api_error::ApiErrorKind};
 use bytes::Bytes;
 use registry::{Actor, Command, RecordVersion, Reply, SvTrid, auth::Permission};
 use schemars::JsonSchema;
@@ -11,7 +11,7 @@ use tokio::sync::mpsc;
 
 /// A request that staff can send. The struct is the request's body. Only the catalog implements this trait.
 pub trait Operation: Serialize + DeserializeOwned + JsonSchema + Send + 'static {
-    /// The route below [`crate::ROUTE_PREFIX`], such as `tld/create`.
+    /// The route below [`crate::dispatch::ROUTE_PREFIX`], such as `tld/create`.
     const NAME: &'static str;
     const KIND: OperationKind;
     /// The caller needs one of these. If there are none, every user may send the request. The registry's rules check each

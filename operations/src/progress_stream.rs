@@ -1,6 +1,6 @@
 //! Streams the progress of work that can outlast the time limit of a request, and then its result.
 
-use crate::{ApiError, ApiErrorKind, Chunks};
+use crate::{ApiError, api_error::ApiErrorKind, operation::Chunks};
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use std::{

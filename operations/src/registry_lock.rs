@@ -1,8 +1,10 @@
 //! Registry locks. A request changes nothing until lock contacts confirm it by the links in their mails.
 
 use crate::{
-    ApiError, Context, DateTime, Mutation, Open, Prepared, Query,
+    ApiError, Context, Mutation, Query,
     cases::{author, open_document},
+    operation::Prepared,
+    values::{DateTime, Open},
 };
 use clap::Args;
 use registry::{

@@ -1,7 +1,8 @@
 //! The sandbox's accreditation checklists, and its one command that needs keys.
 
 use crate::{
-    ApiError, Context, DateTime, Mutation, Prepared, Query, auth::password_hasher::no_keys, context::scan,
+    ApiError, Context, Mutation, Query, auth::password_hasher::no_keys, context::scan, operation::Prepared,
+    values::DateTime,
 };
 use clap::Args;
 use registry::{

@@ -141,7 +141,7 @@ pub struct Services {
     /// Shares the processor between registrars, by their numbers. The panel, EPP and the registrars' API use the same.
     pub scheduler: FairScheduler<Option<u64>>,
     /// The findings of `doctor` that every demonstration has: each status, and a pattern of its message. Empty elsewhere.
-    pub expected_findings: Vec<(crate::FindingStatus, crate::FindingText)>,
+    pub expected_findings: Vec<(crate::doctor::FindingStatus, crate::doctor::FindingText)>,
     pub(crate) hasher: PasswordHasher,
     pub(crate) searches: SearchLimiter,
     pub(crate) contact_index: ContactIndex,
@@ -151,7 +151,7 @@ pub struct Services {
     /// Held while the checks of `doctor` run, so that many requests don't flood the servers that they ask.
     pub(crate) doctor_run: tokio::sync::Mutex<()>,
     pub(crate) value_check: tokio::sync::Mutex<crate::doctor::ValueCheck>,
-    pub(crate) doctor_report: parking_lot::Mutex<Option<crate::DoctorReport>>,
+    pub(crate) doctor_report: parking_lot::Mutex<Option<crate::doctor::DoctorReport>>,
 }
 
 impl Services {

@@ -1,6 +1,10 @@
 //! Verification of registrants: open cases, and the decisions of staff.
 
-use crate::{ApiError, Context, DateTime, Mutation, Open, Prepared, Query};
+use crate::{
+    ApiError, Context, Mutation, Query,
+    operation::Prepared,
+    values::{DateTime, Open},
+};
 use clap::Args;
 use registry::{
     Command, CommandField, Refusal, contact, registrar,
@@ -23,7 +27,7 @@ pub const VERIFICATION_CASES_LISTED_MAX: usize = 200;
 pub struct ListCases {
     /// Only cases of this TLD
     #[arg(long = "tld", value_name = "TLD")]
-    #[serde(default, deserialize_with = "crate::any_script::a_labels")]
+    #[serde(default, deserialize_with = "crate::values::any_script::a_labels")]
     pub zone: Option<String>,
 }
 
@@ -184,7 +188,7 @@ impl Mutation for ReviewClaims {
 #[serde(deny_unknown_fields)]
 pub struct OpenCase {
     /// The domain
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub name: String,
     /// The verification level from the TLD's policy, which sets what the registrant must prove
     #[arg(long, value_name = "LEVEL")]
@@ -211,7 +215,7 @@ pub struct ExtendCase {
     /// Only in this TLD [default: all TLDs]
     #[serde(default)]
     #[arg(long = "tld", value_name = "TLD")]
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub zone: Option<String>,
     /// How many days more
     #[arg(long, value_name = "N")]
@@ -238,7 +242,7 @@ pub struct HoldCase {
     /// Only in this TLD [default: all TLDs]
     #[serde(default)]
     #[arg(long = "tld", value_name = "TLD")]
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub zone: Option<String>,
     /// The reason, kept in the journal. The registrar can read it
     #[arg(long, value_name = "TEXT")]
@@ -261,7 +265,7 @@ pub struct WithdrawCase {
     /// Only in this TLD [default: all TLDs]
     #[serde(default)]
     #[arg(long = "tld", value_name = "TLD")]
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub zone: Option<String>,
     /// The reason, kept in the journal. The registrar can read it
     #[arg(long, value_name = "TEXT")]

@@ -7,7 +7,8 @@ use crate::{
     request_context::RequestContext,
     stored_texts,
 };
-use operations::{EmptyMeaning, format_rate};
+use finance::format_rate;
+use operations::comparison::EmptyMeaning;
 use registry::{
     Timestamp,
     domain::{DomainStage, TransferStatus},

@@ -97,7 +97,7 @@ impl Texts {
 
     /// Reads a typed date or time, also as this language prints it.
     pub fn parse_time(self, text: &str) -> Option<Timestamp> {
-        operations::parse_time(&self.with_iso_date(text))
+        operations::values::parse_time(&self.with_iso_date(text))
     }
 
     /// Replaces a date as [`Texts::date`] prints it with `2026-11-24`. The operator's languages can have any format, so

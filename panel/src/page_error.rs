@@ -5,7 +5,7 @@ use crate::{
     refusal_messages,
     request_context::RequestContext,
 };
-use operations::{ApiError, ApiErrorKind};
+use operations::{ApiError, api_error::ApiErrorKind};
 use registry::{Refusal, RuleError, Unavailable, crypto::seal::SealError};
 use storage::StorageError;
 

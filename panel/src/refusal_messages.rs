@@ -92,8 +92,8 @@ fn english_sentence(refusal: &Refusal) -> String {
     let element = refusal.element().map(|(_, text)| text).unwrap_or_default();
     let mut text = refusal.to_string();
     // What a user has typed stays as it is, even if it looks like a command.
-    if !operations::command_hint::has_command(&element) {
-        text = operations::command_hint::complete(&text);
+    if !operations::values::command_hint::has_command(&element) {
+        text = operations::values::command_hint::complete(&text);
     }
     // a handle such as `alpha` keeps its case
     let begins_with_object = text.split([' ', ':']).next().is_some_and(|word| word == element);

@@ -7,7 +7,7 @@ use crate::{
     review::original_request::OriginalRequest,
     shared_context::PanelContext,
 };
-use operations::{Mutation, RequestLog};
+use operations::{Mutation, audit::RequestLog};
 use registry::{
     Actor, Command, Freshness, Outcome, Refusal, RegistrarId, Reply, SvTrid, Timestamp, Unavailable,
     auth::{self, PanelSession, Permission, RequestCredential, SessionToken, Tenant, User},
@@ -66,7 +66,7 @@ impl Params {
             };
             text = text.chars().map(swap).collect();
         }
-        operations::parse_units(&text, currency).ok()
+        operations::billing::parse_units(&text, currency).ok()
     }
 
     /// A domain, host or TLD in its stored form. What is no name stays as it is.

@@ -27,7 +27,7 @@ use crate::{
     request_context::RequestContext,
     review::{bulk_preview, confirmation},
 };
-use operations::BoxFuture;
+use operations::shared_services::BoxFuture;
 use registry::auth::Permission::{self, *};
 use serde::{Deserialize, Serialize};
 use std::{future::Future, sync::LazyLock};
@@ -73,7 +73,7 @@ impl RouteAccess {
             RouteAccess::LoggedIn => return ctx.current_user().map(|_| ()),
             RouteAccess::AnyStaff => {
                 let permissions = &ctx.current_user()?.permissions;
-                let can_read = permissions.iter().copied().any(operations::can_read_approvals);
+                let can_read = permissions.iter().copied().any(operations::auth::can_read_approvals);
                 return if ctx.is_staff() && can_read { Ok(()) } else { Err(PageError::Forbidden) };
             }
             RouteAccess::Requires(permission) => (permission, true),

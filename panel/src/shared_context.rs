@@ -7,7 +7,7 @@ use crate::{
     weekly_expiry_counts::ExpiryCache,
 };
 use mail::VerificationProvider;
-use operations::Services;
+use operations::shared_services::Services;
 use registry::view::ViewCache;
 use std::sync::Arc;
 use storage::View;
@@ -57,8 +57,8 @@ pub struct PanelMemory {
     pub(crate) index_refresh: Arc<tokio::sync::Mutex<()>>,
     pub(crate) roids: Arc<tokio::sync::Mutex<registry::view::roid_search::RoidIndex>>,
     pub(crate) case_references: parking_lot::Mutex<crate::pages::search::hits::CaseReferences>,
-    pub(crate) subject_searches: crate::pages::privacy::Searches<Vec<operations::SubjectRecord>>,
-    pub(crate) erasure_searches: crate::pages::privacy::Searches<operations::Prepared>,
+    pub(crate) subject_searches: crate::pages::privacy::Searches<Vec<operations::privacy::SubjectRecord>>,
+    pub(crate) erasure_searches: crate::pages::privacy::Searches<operations::operation::Prepared>,
     /// The SHA-256 of the key in login links. `None`: there are no such links.
     pub(crate) login_key_hash: Option<[u8; 32]>,
 }

@@ -21,6 +21,7 @@ mod named_feature_levels;
 mod no_orphaned_test_files;
 mod one_way_to_connect;
 mod pinned_dependencies;
+mod public_subjects;
 mod repeatable_tests;
 mod source_scanner;
 mod stored_texts;

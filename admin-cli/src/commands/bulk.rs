@@ -12,8 +12,12 @@ use crate::{
 use admin::{CallError, Client};
 use clap::{Args, Subcommand};
 use operations::{
-    ApiErrorKind, BulkGroupView, BulkItemView, BulkJobDetails, BulkJobView, BulkReview, BulkWorkSpec,
-    CancelBulkJob, ListBulkJobs, ReviewBulkJob, SelectChanges, ShowBulkJob, StartBulkJob,
+    api_error::ApiErrorKind,
+    audit::SelectChanges,
+    bulk::{
+        BulkGroupView, BulkItemView, BulkJobDetails, BulkJobView, BulkReview, BulkWorkSpec, CancelBulkJob,
+        ListBulkJobs, ReviewBulkJob, ShowBulkJob, StartBulkJob,
+    },
 };
 use std::time::Duration;
 

@@ -13,11 +13,13 @@ use crate::{
 use admin::Client;
 use clap::{Args, Subcommand};
 use operations::{
-    AddCaseDomains, AddCaseNote, AttachCaseFile, CASES_LISTED_MAX, CaseEntryView, CaseFile, CasePreview,
-    CaseStatistics, CaseStatisticsRow, CloseDomainCase, CloseDomainCases, CountDomainCases,
-    DomainCaseDetails, DomainCaseView, DownloadCaseFile, EraseCaseFile, LiftMeasure, ListDomainCases,
-    ListKind, MergeDomainCases, NameList, NameListError, OpenDomainCase, PreviewCase, SetCaseDeadline,
-    ShowDomainCase, TakeMeasure,
+    cases::{
+        AddCaseDomains, AddCaseNote, AttachCaseFile, CASES_LISTED_MAX, CaseEntryView, CaseFile, CasePreview,
+        CaseStatistics, CaseStatisticsRow, CloseDomainCase, CloseDomainCases, CountDomainCases,
+        DomainCaseDetails, DomainCaseView, DownloadCaseFile, EraseCaseFile, LiftMeasure, ListDomainCases,
+        MergeDomainCases, OpenDomainCase, PreviewCase, SetCaseDeadline, ShowDomainCase, TakeMeasure,
+    },
+    values::{ListKind, NameList, NameListError},
 };
 use registry::{cases::attachments::ATTACHMENT_BYTES_MAX, types::idn::both_forms};
 use serde::Serialize;

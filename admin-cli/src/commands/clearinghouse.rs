@@ -13,7 +13,7 @@ use crate::{
 use admin::Client;
 use clap::{Args, Subcommand};
 use data_encoding::BASE64;
-use operations::{
+use operations::clearinghouse::{
     CorrectLordn, ListLordn, LoadTmchList, LordnFileView, LordnLineView, LordnView, SendLordn, SetTmchTrust,
     ShowLordnFile, ShowTmch, TmchDutyView, TmchListKind, TmchListView, TmchView,
 };

@@ -15,9 +15,13 @@ use crate::{
 use admin::Client;
 use clap::{Args, Subcommand};
 use operations::{
-    AddContact, ContactListItem, ContactView, ContactsFound, DeleteContact, FoundContact, HistoryObjectKind,
-    ListContacts, OBJECTS_LISTED_DEFAULT, PostalInfoView, RevealContact, SearchContacts, StatusPreset,
-    UpdateContact,
+    audit::HistoryObjectKind,
+    contact::{
+        AddContact, ContactListItem, ContactView, ContactsFound, DeleteContact, FoundContact, ListContacts,
+        PostalInfoView, RevealContact, SearchContacts, UpdateContact,
+    },
+    domain::StatusPreset,
+    values::OBJECTS_LISTED_DEFAULT,
 };
 use registry::contact::ContactSearch;
 

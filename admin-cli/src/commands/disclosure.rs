@@ -14,10 +14,14 @@ use admin::{CallError, Client};
 use clap::Subcommand;
 use config::command_hint;
 use operations::{
-    ApproveDisclosure, CloseRequesterAccount, DISCLOSURES_LISTED_MAX, DateTime, DisclosureDecided,
-    DisclosureDetails, DisclosureDocumentsView, DisclosureEntered, DisclosureView, EnterDisclosure,
-    ListDisclosures, ListRequesterAccounts, OpenRequesterAccount, ProposeDisclosure, Receipt, RequesterView,
-    Secret, SetRequesterToken, ShowDisclosure,
+    disclosure::{
+        ApproveDisclosure, CloseRequesterAccount, DISCLOSURES_LISTED_MAX, DisclosureDecided,
+        DisclosureDetails, DisclosureDocumentsView, DisclosureEntered, DisclosureView, EnterDisclosure,
+        ListDisclosures, ListRequesterAccounts, OpenRequesterAccount, ProposeDisclosure, RequesterView,
+        SetRequesterToken, ShowDisclosure,
+    },
+    operation::Receipt,
+    values::{DateTime, Secret},
 };
 use registry::disclosure::DisclosureState;
 

@@ -16,8 +16,11 @@ use crate::{
 use admin::Client;
 use clap::{Args, Subcommand};
 use operations::{
-    DepositWeekday, DestinationView, DutiesView, DutyKind, DutyView, ListDuties, RemoveDestination,
-    ResendDelivery, Secret, SetIcannAccount, SetSftpDestination, SetTmdbAccount, SignatureFormat,
+    duties::{
+        DepositWeekday, DestinationView, DutiesView, DutyKind, DutyView, ListDuties, RemoveDestination,
+        ResendDelivery, SetIcannAccount, SetSftpDestination, SetTmdbAccount, SignatureFormat,
+    },
+    values::Secret,
 };
 use registry::{duties::DutyStatus, types::idn::both_forms};
 use std::{
@@ -259,7 +262,7 @@ impl ShowArgs {
             return Err(CliError::Failed(format!("{tld} has no such {kind}: see `namingo-admin duty list`")));
         };
 
-        let file = |file: &operations::DepositFileView| {
+        let file = |file: &operations::duties::DepositFileView| {
             format!("{}, {} bytes, SHA-256 {}", file.name, file.bytes, file.sha256)
         };
         let text = KeyValues::default()

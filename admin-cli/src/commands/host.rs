@@ -12,8 +12,9 @@ use crate::{
 use admin::Client;
 use clap::Subcommand;
 use operations::{
-    CreateHost, DeleteHost, HistoryObjectKind, HostChanged, HostView, ListHosts, OBJECTS_LISTED_DEFAULT,
-    ShowHost, UpdateHost,
+    audit::HistoryObjectKind,
+    host::{CreateHost, DeleteHost, HostChanged, HostView, ListHosts, ShowHost, UpdateHost},
+    values::OBJECTS_LISTED_DEFAULT,
 };
 use registry::types::idn::both_forms;
 

@@ -15,7 +15,7 @@ use crate::{
 };
 use admin::Client;
 use clap::{Args, Subcommand};
-use operations::{
+use operations::launch::{
     AllocateApplication, AllocateAuction, ApplicationView, AuctionWinner, CheckAuction, ListApplications,
     RejectApplication,
 };

@@ -11,7 +11,8 @@ use ::mail::bounce_parser::BounceReport;
 use admin::CallError;
 use clap::Subcommand;
 use operations::{
-    ApiErrorKind, BounceReported, MailQueueView, ReportBounce, RetryMail, SendTestMail, ShowMailQueue,
+    api_error::ApiErrorKind,
+    mail::{BounceReported, MailQueueView, ReportBounce, RetryMail, SendTestMail, ShowMailQueue},
 };
 use std::io::{Read, stdin};
 
@@ -153,7 +154,7 @@ fn render_queue(queue: &MailQueueView) -> String {
         return fields.text();
     }
 
-    let row = |mail: &operations::RefusedMail| {
+    let row = |mail: &operations::mail::RefusedMail| {
         let since = mail.since.to_string();
         let next = mail.next.to_string();
         [mail.mail.clone(), since, mail.tries.to_string(), next, mail.error.clone()]

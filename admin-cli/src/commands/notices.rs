@@ -10,7 +10,7 @@ use crate::{
 };
 use admin::Client;
 use clap::Subcommand;
-use operations::{
+use operations::notices::{
     Announced, CancelMaintenance, ListMaintenance, ListNotices, MaintenanceView, RegistrarNoticeView,
     ScheduleMaintenance, SendNotice, UpdateMaintenance,
 };

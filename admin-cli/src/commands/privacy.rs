@@ -11,8 +11,12 @@ use crate::{
 use admin::CallError;
 use clap::Subcommand;
 use operations::{
-    EraseDataSubject, HoldingView, PersonalField, Receipt, ShowDataSubject, ShowRegistrantHistory,
-    ShowSettings, StreamDataSubject, StreamErasure, SubjectRecord, UpdateSettings,
+    operation::Receipt,
+    privacy::{
+        EraseDataSubject, HoldingView, PersonalField, ShowDataSubject, ShowRegistrantHistory,
+        StreamDataSubject, StreamErasure, SubjectRecord,
+    },
+    tld::{ShowSettings, UpdateSettings},
 };
 use serde_json::json;
 

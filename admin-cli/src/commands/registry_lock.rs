@@ -10,7 +10,7 @@ use crate::{
 };
 use admin::Client;
 use clap::Subcommand;
-use operations::{
+use operations::registry_lock::{
     CancelLockRequest, EndRegistryLock, LOCKS_LISTED_MAX, ListRegistryLocks, LockRequestView,
     OverrideLockRequest, RegistryLockView, RelockDomain, RemoveRegistryLock, ReplaceLockContacts,
     RequestRegistryLock, RequestUnlock, ShowRegistryLock,

@@ -10,9 +10,12 @@ use crate::{
 };
 use clap::Subcommand;
 use operations::{
-    CaseView, ExtendCase, HoldCase, ListCases, OpenCase, RegistrantView, ReviewClaims,
-    RevokeRegistrarAttestations, SettingsView, ShowSettings, ShowVerification, UpdateSettings,
-    VERIFICATION_CASES_LISTED_MAX, VerificationCaseStatus, WithdrawCase,
+    tld::{SettingsView, ShowSettings, UpdateSettings},
+    verification::{
+        CaseView, ExtendCase, HoldCase, ListCases, OpenCase, RegistrantView, ReviewClaims,
+        RevokeRegistrarAttestations, ShowVerification, VERIFICATION_CASES_LISTED_MAX, VerificationCaseStatus,
+        WithdrawCase,
+    },
 };
 
 #[derive(Debug, Subcommand)]
@@ -122,7 +125,7 @@ fn row(case: &CaseView) -> [String; 5] {
 }
 
 fn render_registrant(registrant: &RegistrantView) -> String {
-    let claim = |claim: &operations::ClaimView| match &claim.proof {
+    let claim = |claim: &operations::verification::ClaimView| match &claim.proof {
         Some(proof) => format!("{}: {} since {proof}", claim.claim, claim.stands),
         None => format!("{}: {}", claim.claim, claim.stands),
     };

@@ -8,7 +8,10 @@ use crate::{
     output::{self, result::CliError},
 };
 use decoding::Encoding;
-use operations::{ListKind, NameList, NameListError, label_list_columns::normalize_label};
+use operations::{
+    tld::label_list_columns::normalize_label,
+    values::{ListKind, NameList, NameListError},
+};
 use std::{collections::HashSet, path::Path};
 
 /// The labels in a file, each once. The node checks whether they are valid.

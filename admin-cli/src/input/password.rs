@@ -2,7 +2,7 @@
 
 use crate::output::{generated_secrets::GeneratedSecrets, result::CliError};
 use clap::Args;
-use operations::Secret;
+use operations::values::Secret;
 use rustix::termios::{LocalModes, OptionalActions, Termios, tcgetattr, tcsetattr};
 use std::{
     fs::{File, OpenOptions},

@@ -5,7 +5,11 @@
 
 use admin::Client;
 use clap::{Arg, Command};
-use operations::{DateTime, SearchStart, ShowClock, parse_time_of_day};
+use operations::{
+    audit::SearchStart,
+    cluster::ShowClock,
+    values::{DateTime, parse_time_of_day},
+};
 use parking_lot::Mutex;
 use registry::{Timestamp, types::time::TimeSpan};
 use std::{any::TypeId, str::FromStr, sync::Arc, time::UNIX_EPOCH};

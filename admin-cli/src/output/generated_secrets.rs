@@ -4,7 +4,7 @@
 use super::result::{CliError, CommandOutput};
 use admin::CallError;
 use config::command_hint;
-use operations::{ApiError, ApiErrorKind, Receipt};
+use operations::{ApiError, api_error::ApiErrorKind, operation::Receipt};
 use serde::Serialize;
 use std::path::Path;
 

@@ -11,7 +11,7 @@ use super::{
 use admin::CallError;
 use clap::{Args, ValueEnum};
 use config::command_hint::quote;
-use operations::{ApiError, ApiErrorKind};
+use operations::{ApiError, api_error::ApiErrorKind};
 use registry::types::idn::both_forms;
 use serde::Serialize;
 use serde_json::{Value, json};

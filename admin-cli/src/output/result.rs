@@ -3,7 +3,7 @@
 use crate::output;
 use admin::CallError;
 use backup::BackupError;
-use operations::{ApiError, ApiErrorKind, Receipt};
+use operations::{ApiError, api_error::ApiErrorKind, operation::Receipt};
 use serde::Serialize;
 use std::io;
 

@@ -63,6 +63,6 @@ fn only_the_long_help_lists_every_command() {
 fn its_policy_is_valid() {
     let (_, rest) = GUIDE.split_once("```toml\n").unwrap();
     let (policy, _) = rest.split_once("```").unwrap();
-    let diagnostics = operations::read_policy(policy).diagnostics;
+    let diagnostics = operations::tld::read_policy(policy).diagnostics;
     assert!(diagnostics.is_empty(), "{diagnostics:#?}");
 }

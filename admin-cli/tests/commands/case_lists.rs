@@ -4,7 +4,10 @@ use crate::{
     run_cli::{RunOutput, run_ok, run_on},
     support::Node,
 };
-use operations::{FeedScanner, ListKind, NameList, NameListError};
+use operations::{
+    cases::FeedScanner,
+    values::{ListKind, NameList, NameListError},
+};
 use std::fs;
 
 async fn start() -> Node {

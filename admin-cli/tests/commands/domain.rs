@@ -4,7 +4,10 @@ use crate::{
     run_cli::{run_ok, run_on, transcript},
     support::Node,
 };
-use operations::{ApplyPolicy, PlanPolicy, PolicyPlanned, ShowStatement};
+use operations::{
+    billing::ShowStatement,
+    tld::{ApplyPolicy, PlanPolicy, PolicyPlanned},
+};
 use serde_json::json;
 
 #[tokio::test]
@@ -143,6 +146,6 @@ async fn lifting_one_measure_names_the_one_that_remains() {
     }
 
     let partial = json!({"name": "shop.example", "measure": "lock", "add": ["serverHold"], "reason": "test"});
-    let partial: operations::UpdateDomain = serde_json::from_value(partial).unwrap();
+    let partial: operations::domain::UpdateDomain = serde_json::from_value(partial).unwrap();
     assert!(node.client.call(&partial).await.unwrap_err().to_string().contains("a lock must"));
 }

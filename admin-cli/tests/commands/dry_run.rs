@@ -5,7 +5,7 @@ use crate::{
     second_user::Administrator,
     support::Node,
 };
-use operations::{AcceptFinding, FindingStatus, RunDoctor};
+use operations::doctor::{AcceptFinding, FindingStatus, RunDoctor};
 use serde_json::json;
 use std::fs;
 use storage::Read;

@@ -4,7 +4,7 @@ use crate::{
     run_cli::{RunOutput, run},
     support::{Certificates, Node},
 };
-use operations::KnownCredentialView;
+use operations::auth::KnownCredentialView;
 use registry::auth::{Role, User, user_by_name};
 use std::fs;
 

@@ -4,7 +4,7 @@ use crate::{
     run_cli::{RunOutput, run_on},
     support::Node,
 };
-use operations::{ApplyPolicy, PlanPolicy, PolicyPlanned};
+use operations::tld::{ApplyPolicy, PlanPolicy, PolicyPlanned};
 use serde_json::{Value, json};
 
 /// An underscore is a space inside a word.

@@ -5,7 +5,7 @@ use crate::{
     support::Node,
 };
 use admin::CallError;
-use operations::{ApplyPolicy, ListProgress, ReserveLabels, ShowListProgress};
+use operations::tld::{ApplyPolicy, ListProgress, ReserveLabels, ShowListProgress};
 use registry::{Actor, Command, SvTrid, engine::tables::JOURNAL};
 use serde_json::{Value, json};
 use std::{fs, time::Duration};

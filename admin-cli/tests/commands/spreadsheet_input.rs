@@ -7,7 +7,7 @@ use crate::{
 use decoding::Encoding;
 use escrow::{ObjectRecord, RecordSource, SourceError};
 use finance::{StatementFiles, StatementOptions};
-use operations::{ListKind, NameList};
+use operations::values::{ListKind, NameList};
 use registry::billing::BankCsvFormats;
 use std::{
     fs,

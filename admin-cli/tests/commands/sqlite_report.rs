@@ -4,7 +4,7 @@ use crate::{
     run_cli::{run, run_ok, run_on},
     support::{Certificates, Node},
 };
-use operations::{ReportLine, StreamReportRows};
+use operations::reports::{ReportLine, StreamReportRows};
 use registry::{Actor, Command, DAY_MS, Outcome, SvTrid, auth::Role, tld::TldCreate};
 use rusqlite::Connection;
 use std::{fs, os::unix::fs::PermissionsExt};
@@ -133,7 +133,7 @@ async fn with_prices() -> Node {
             "zone = '{name}'\ncurrencies = ['EUR']\n\
              price = [{{ currency = 'EUR', create = '{price}', renew = '{price}', transfer = '{price}', restore = '9.00' }}]"
         );
-        let policy = operations::read_policy(&file).policy;
+        let policy = operations::tld::read_policy(&file).policy;
         let create = TldCreate { name: name.into(), roid_suffix: format!("T{seq}"), policy };
         let svtrid = SvTrid { node: 7, boot: 7, seq };
         let outcome = node.backend.run(Command::TldCreate(Box::new(create)), Actor::operator("test"), svtrid);

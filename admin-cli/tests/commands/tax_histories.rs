@@ -7,8 +7,11 @@ use crate::{
     support::Node,
 };
 use operations::{
-    AssignTransaction, CloseMonth, CorrectInvoice, ImportStatement, PostEntry, ReconcileMonth,
-    ReversePayment, SetAccount, SetBillingProfile, ShowInvoice, UpdateRegistrar,
+    billing::{
+        AssignTransaction, CloseMonth, CorrectInvoice, ImportStatement, PostEntry, ReconcileMonth,
+        ReversePayment, SetAccount, SetBillingProfile, ShowInvoice,
+    },
+    registrar::UpdateRegistrar,
 };
 use registry::{
     DAY_MS, Timestamp,

@@ -5,7 +5,10 @@ use crate::{
     run_cli::run_on,
     support::Node,
 };
-use operations::{REPORT_TABLES, ReportLine, StreamReportRows, TAX_COLUMNS, TaxPeriod};
+use operations::{
+    reports::{REPORT_TABLES, ReportLine, StreamReportRows, TAX_COLUMNS},
+    values::TaxPeriod,
+};
 use registry::{Actor, Command, DAY_MS, SvTrid, Timestamp, tld::TldCreate};
 use rusqlite::Connection;
 use std::fs;
@@ -197,7 +200,7 @@ async fn sqlite_has_every_value_of_the_csv_file() {
         run_line(&node, &format!("billing close {month} --rate JPY=0.0061")).await;
     }
     let correction = serde_json::json!({"number": "2027-000001", "vat_id": "NL123456789B01"});
-    node.request::<operations::CorrectInvoice>(correction).await;
+    node.request::<operations::billing::CorrectInvoice>(correction).await;
 
     // SQLite has whole numbers: hundredths of a percent, and each currency's smallest unit.
     let csv = run_on(&node, &["billing", "tax", "2027-Q1"]).await.out;
@@ -236,7 +239,7 @@ async fn a_second_account_warns_and_can_be_closed() {
     let create = TldCreate {
         name: "aa".into(),
         roid_suffix: "AA".into(),
-        policy: operations::read_policy(&file).policy,
+        policy: operations::tld::read_policy(&file).policy,
     };
     let svtrid = SvTrid { node: 7, boot: 7, seq: 1 };
     node.backend.run(Command::TldCreate(Box::new(create)), Actor::operator("test"), svtrid).unwrap();

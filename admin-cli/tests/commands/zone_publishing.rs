@@ -4,7 +4,7 @@ use crate::{
     run_cli::{run_ok, run_on, transcript},
     support::Node,
 };
-use operations::{
+use operations::zone::{
     NameServerSoftware::{Bind, Knot, Nsd},
     ServerFileChange,
 };
@@ -203,7 +203,7 @@ async fn extra_addresses_stay_until_an_update_names_them() {
     assert!(listed.contains("192.0.2.2:53 of quay also answers at: 192.0.2.9:53\n"), "{listed}");
 
     // A reply has them in the provider.
-    let providers = node.client.call(&operations::ListProviders {}).await.unwrap();
+    let providers = node.client.call(&operations::zone::ListProviders {}).await.unwrap();
     assert!(!serde_json::to_string(&providers[0].servers).unwrap().contains("extra"));
 
     let too_many = format!("192.0.2.2=::1{}", ",::1".repeat(8));

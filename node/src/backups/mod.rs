@@ -26,7 +26,11 @@ use backup::{
 };
 use config::{BackupConfig, ClusterFile, NodeBundle};
 use job::{Job, JobProgress, JobSpec};
-use operations::{BackupStatus, BackupView, DateTime, Probe};
+use operations::{
+    cluster::{BackupStatus, BackupView},
+    doctor::Probe,
+    values::DateTime,
+};
 use parking_lot::Mutex;
 use registry::{Timestamp, crypto, repository};
 use single_task::SingleTask;

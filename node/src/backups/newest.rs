@@ -2,7 +2,7 @@
 
 use super::{BackupService, BackupServiceError};
 use backup::{BackupCatalog, BackupError, BackupLocation, BackupManifest};
-use operations::{BackupObservation, Probe};
+use operations::doctor::{BackupObservation, Probe};
 use registry::Timestamp;
 use std::{sync::Arc, time::Duration};
 use tokio::time::{Instant, error::Elapsed, timeout, timeout_at};

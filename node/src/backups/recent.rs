@@ -3,7 +3,7 @@
 
 use super::{BackupService, newest::Observed};
 use job::JobRegistry;
-use operations::{BackupObservation, Probe};
+use operations::doctor::{BackupObservation, Probe};
 use parking_lot::Mutex;
 use std::{sync::Arc, time::Duration};
 use tokio::time::Instant;

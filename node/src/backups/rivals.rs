@@ -2,7 +2,7 @@
 
 use super::{BackupService, BackupServiceError, LIST_TIMEOUT};
 use backup::{BackupLocation, ClusterMarker};
-use operations::Probe;
+use operations::doctor::Probe;
 use registry::{Backend, MINUTE_MS};
 use tokio::time::timeout;
 

@@ -107,7 +107,7 @@ fn parse_voter_count(text: &str) -> Result<u64, &'static str> {
 }
 
 fn parse_instant(text: &str) -> Result<Timestamp, &'static str> {
-    match operations::parse_time(text) {
+    match operations::values::parse_time(text) {
         Some(instant) if instant > Timestamp(0) => Ok(instant),
         _ => Err("write an instant after 1970 as 2027-03-01T12:00:00Z, or a date"),
     }

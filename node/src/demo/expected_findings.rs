@@ -7,9 +7,12 @@
 use super::{HISTORY_TLDS, REGISTRARS, setup, tld_names};
 use config::ClusterFile;
 use operations::{
-    DATA_CHECK_RUNNING,
-    FindingStatus::{self, Failure, Unknown, Warning},
-    FindingText, text,
+    doctor::{
+        DATA_CHECK_RUNNING,
+        FindingStatus::{self, Failure, Unknown, Warning},
+        FindingText,
+    },
+    text,
 };
 use registry::zone::ProblemKind;
 

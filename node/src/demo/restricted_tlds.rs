@@ -32,7 +32,7 @@ pub async fn fill(seeder: &Seeder<'_>) -> Result<(), JobError> {
     let add = IdnTableAdd { file: file.into(), source: IdnSource(source.into()), table };
     let mut commands = vec![Command::IdnTableAdd(Box::new(add))];
     commands.extend(POLICIES.map(|(name, text)| {
-        let mut policy = operations::read_policy(text).policy;
+        let mut policy = operations::tld::read_policy(text).policy;
         policy.idn.fill(IdnTableRef::new(file, source));
         Command::TldCreate(Box::new(TldCreate { name: name.into(), roid_suffix: "STADT".into(), policy }))
     }));
@@ -82,7 +82,7 @@ mod tests {
     fn the_files_have_no_errors() {
         lgr::compile(super::TABLE.0, super::TABLE.1).unwrap();
         for (name, text) in super::POLICIES {
-            assert_eq!(operations::read_policy(text).diagnostics, [], "{name}");
+            assert_eq!(operations::tld::read_policy(text).diagnostics, [], "{name}");
         }
     }
 }

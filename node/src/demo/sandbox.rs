@@ -13,7 +13,7 @@ const DEPOSIT_CENTS: i64 = 1_000_000;
 
 /// Stores the IDN table, and returns the policy that the TLDs start from.
 pub(super) async fn policy(seeder: &Seeder<'_>, defaults: Policy) -> Result<Policy, JobError> {
-    let priced = operations::read_policy(include_str!("demo.toml")).policy;
+    let priced = operations::tld::read_policy(include_str!("demo.toml")).policy;
     let mut policy = Policy { currencies: priced.currencies, price: priced.price, ..defaults };
 
     let (file, source) = TABLE;

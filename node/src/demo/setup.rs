@@ -52,7 +52,7 @@ pub async fn create(seeder: &Seeder<'_>) -> Result<Vec<Actor>, JobError> {
     let mut commands = vec![Command::SellerSet(Box::new(SellerSet { seller: seller() }))];
     let defaults = Policy::for_new_tld();
     for (name, file) in POLICIES {
-        let written = operations::read_policy(file);
+        let written = operations::tld::read_policy(file);
         let absent = Policy::keys_kept_if_omitted().filter(|key| !written.has(key));
         let policy = absent.fold(written.policy.clone(), |policy, key| policy.with(key, &defaults));
         let create = TldCreate { name: name.into(), roid_suffix: name.to_uppercase(), policy };
@@ -153,7 +153,7 @@ mod tests {
     #[test]
     fn policy_files_have_no_errors() {
         for (name, text) in super::POLICIES {
-            let file = operations::read_policy(text);
+            let file = operations::tld::read_policy(text);
             assert_eq!(file.tld.as_deref(), Some(name));
             assert!(file.diagnostics.is_empty(), "{name}: {:?}", file.diagnostics);
         }

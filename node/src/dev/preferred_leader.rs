@@ -2,7 +2,7 @@
 
 use admin::Client;
 use config::{ClusterFile, paths};
-use operations::TransferLeader;
+use operations::cluster::TransferLeader;
 use std::time::Duration;
 
 /// A voter that has just started may not be able to lead yet.

@@ -4,7 +4,7 @@ use super::DevOptions;
 use crate::fatal_error::FatalError;
 use admin::Client;
 use config::{command_hint::quote, paths};
-use operations::{
+use operations::zone::{
     AddProvider, GenerateServerConfig, ListProviders, ListZones, ProviderServer, ServerConfigFile,
     ServerRole, UpdateProvider, ZoneView,
 };

@@ -3,7 +3,10 @@
 use super::{ONLY_LOOPBACK, Observer};
 use dns::checks::{PublicView, has_route};
 use futures_util::future::{BoxFuture, join_all};
-use operations::{AddressProbe, AddressProbes, ControlError, Probe};
+use operations::{
+    doctor::{AddressProbe, AddressProbes, Probe},
+    node_control::ControlError,
+};
 use registry::DomainName;
 use std::{
     collections::BTreeSet,

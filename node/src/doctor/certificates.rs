@@ -4,7 +4,10 @@ use super::{ONLY_LOOPBACK, Observer, PROBE_TIMEOUT, host_of};
 use crate::trusted_authorities;
 use config::{CertificateSource, NodeAddress, ServerChain, TlsService, expiry_of};
 use futures_util::future::join_all;
-use operations::{FindingText, Probe, TextValue, text};
+use operations::{
+    doctor::{FindingText, Probe, TextValue},
+    text,
+};
 use registry::Timestamp;
 use rustls::{CertificateError, pki_types::ServerName};
 use std::{

@@ -4,7 +4,11 @@ use super::JOB_NAME;
 use crate::{consensus::may_act_externally, jobs::Jobs, metrics::zones::encode_family};
 use config::ClusterFile;
 use job::JobSpec;
-use operations::{ApiError, DoctorCheck, FailureWatch, Services, last_doctor_report, run_doctor};
+use operations::{
+    ApiError,
+    doctor::{DoctorCheck, FailureWatch, last_doctor_report, run_doctor},
+    shared_services::Services,
+};
 use prometheus_client::{collector::Collector, encoding::DescriptorEncoder, registry::Registry};
 use registry::{Actor, Command, cluster::failures};
 use std::{

@@ -24,7 +24,8 @@ use command_log::CommandLog;
 use config::{ClusterFile, paths};
 use futures_util::future::join_all;
 use operations::{
-    BackupObservation, ClockObservation, ClusterStatus, MemoryShortage, NodeObservation, Observations, Probe,
+    cluster::ClusterStatus,
+    doctor::{BackupObservation, ClockObservation, MemoryShortage, NodeObservation, Observations, Probe},
 };
 use raft::{ClockState, RaftRole};
 use std::{collections::BTreeMap, net::IpAddr, sync::Arc, time::Duration};

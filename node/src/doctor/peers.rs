@@ -4,7 +4,7 @@
 use super::Observer;
 use config::{ClusterFile, KnownMembers, paths};
 use futures_util::future::join_all;
-use operations::{EdgeFileSurplus, GeneratedPrimaries, Probe};
+use operations::doctor::{EdgeFileSurplus, GeneratedPrimaries, Probe};
 use std::{collections::BTreeMap, fs, path::PathBuf};
 
 impl Observer {

@@ -3,7 +3,11 @@
 use super::{ONLY_LOOPBACK, Observer, PROBE_TIMEOUT, certificates::rejection, host_of, is_loopback};
 use futures_util::{FutureExt, future::join_all};
 use http_client::{Addresses, Client, ClientOptions, HttpError, Method, Response, Url, header};
-use operations::{AddressProbe, AddressProbes, ClusterStatus, ControlError, NodeObservation, Probe};
+use operations::{
+    cluster::ClusterStatus,
+    doctor::{AddressProbe, AddressProbes, NodeObservation, Probe},
+    node_control::ControlError,
+};
 use std::{
     collections::{BTreeMap, BTreeSet},
     error::Error,

@@ -4,7 +4,10 @@ use super::{ONLY_LOOPBACK, Observer, ZONES_TIMEOUT};
 use crate::dev_mode::CLUSTER_NAME;
 use dns::checks::{CheckSettings, PublicView, Referral, ResolverAnswer};
 use futures_util::{FutureExt, StreamExt, future::join_all, stream};
-use operations::{AddressProbe, AddressProbes, NicDelegation, Probe, ZoneObservation};
+use operations::{
+    doctor::{AddressProbe, AddressProbes, Probe, ZoneObservation},
+    tld::NicDelegation,
+};
 use registry::{
     DomainName,
     tld::{self, ZoneNameServer},

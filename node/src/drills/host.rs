@@ -2,7 +2,7 @@
 
 use super::{error::HostError, public::QueryTargets};
 use async_trait::async_trait;
-use operations::ClusterStatus;
+use operations::cluster::ClusterStatus;
 use raft::{AppRequestError, HistoryHash, LeaderTransferError, LoggedEntry, RaftRole};
 use registry::{Actor, Command, Outcome, SvTrid, Timestamp, Unavailable};
 use serde::{Deserialize, Serialize};

@@ -1,7 +1,7 @@
 //! The events that a drill's report lists.
 
 use super::plan::DrillPlan;
-use operations::{DrillKind, Milestone};
+use operations::cluster::{DrillKind, Milestone};
 
 pub const FAULT: &str = "the fault begins";
 pub const NOTICED: &str = "the others notice it";

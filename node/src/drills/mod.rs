@@ -30,7 +30,7 @@ mod write_check;
 
 use error::DrillError;
 use host::DrillHost;
-use operations::{ClusterStatus, DrillKind, DrillReport};
+use operations::cluster::{ClusterStatus, DrillKind, DrillReport};
 use parking_lot::Mutex;
 use registry::{Actor, Timestamp, cluster::drill_results};
 pub use requests::DRILL_REQUEST;

@@ -9,7 +9,7 @@ use super::{
     requests::{DrillRequest, NodeStatus},
 };
 use futures_util::future::join_all;
-use operations::{ClusterStatus, DrillKind};
+use operations::cluster::{ClusterStatus, DrillKind};
 use raft::RaftRole;
 use registry::{cluster::node::NodeRole, engine::feature_level::NEWEST};
 use std::{

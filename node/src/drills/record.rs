@@ -5,7 +5,7 @@ use super::{
     error::DrillError,
     patience::{STEP_TIMEOUT, repeat},
 };
-use operations::{DateTime, DrillReport};
+use operations::{cluster::DrillReport, values::DateTime};
 use registry::{
     Actor, Command, Outcome, Refusal, SvTrid, Timestamp, Unavailable,
     cluster::drill_results::{self, DrillRecord},

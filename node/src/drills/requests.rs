@@ -10,7 +10,7 @@ use super::{
     patience::RESPONSE_TIMEOUT,
 };
 use crate::health::recent_warnings::{WARNING_CHARS_MAX, printable};
-use operations::DateTime;
+use operations::values::DateTime;
 use raft::RaftRole;
 use registry::cluster::drill_results::DrillRecord;
 use serde::{Deserialize, Serialize};

@@ -14,7 +14,7 @@ use super::{
     verdict::Evidence,
 };
 use futures_util::future::join_all;
-use operations::{ClusterStatus, DrillKind, DrillNodeReport, DrillReport};
+use operations::cluster::{ClusterStatus, DrillKind, DrillNodeReport, DrillReport};
 use parking_lot::Mutex;
 use registry::{Actor, SvTrid, Timestamp, cluster::drill_results::DrillRecord};
 use std::{collections::BTreeMap, convert::Infallible, sync::Arc, time::Duration};

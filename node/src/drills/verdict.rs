@@ -4,7 +4,7 @@ use super::{
     disturbance::Disturbance,
     problem::{Delay, Finding, Problem},
 };
-use operations::DrillReport;
+use operations::cluster::DrillReport;
 use registry::cluster::drill_results::DrillVerdict;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -66,7 +66,7 @@ impl Evidence {
 mod tests {
     use super::*;
     use crate::drills::{error::DrillError, problem::Defect};
-    use operations::Milestone;
+    use operations::cluster::Milestone;
 
     fn concluded(findings: Vec<Finding>, disturbances: &[(u64, Disturbance)]) -> DrillReport {
         let step = |what: &str, at_ms| Milestone { what: what.into(), at_ms };

@@ -8,7 +8,7 @@ use super::{
 };
 use futures_util::future::join_all;
 use job::{JobRegistry, JobSpec};
-use operations::DrillReport;
+use operations::cluster::DrillReport;
 use registry::{
     Actor, Timestamp,
     cluster::drill_results::{self, Drill, DrillRecord},

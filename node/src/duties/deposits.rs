@@ -17,7 +17,7 @@ use ::delivery::{
 use escrow::DepositName;
 use job::JobProgress;
 use openpgp::{PublicKey, SecretKey};
-use operations::DestinationCredentials;
+use operations::duties::DestinationCredentials;
 use registry::{
     Timestamp,
     duties::{

@@ -79,8 +79,12 @@ impl DutyCollector {
         let mut family =
             encoder.encode_descriptor("namingo_deposit_key_expiry_seconds", help, None, MetricType::Gauge)?;
         for (tld, channel, _) in duties::destinations(view).unwrap_or_default() {
-            let expiry =
-                operations::KeyExpiry::load(view, self.keys.for_repository(&repository.name), &tld, channel);
+            let expiry = operations::duties::KeyExpiry::load(
+                view,
+                self.keys.for_repository(&repository.name),
+                &tld,
+                channel,
+            );
             for (key, at) in [("recipient", expiry.recipient), ("signing", expiry.signer)] {
                 let Some(at) = at else { continue };
                 let labels = [("tld", tld.as_str()), ("destination", channel.as_str()), ("key", key)];

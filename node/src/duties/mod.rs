@@ -15,7 +15,7 @@ pub use metrics::DutyCollector;
 use crate::jobs::{JobError, Jobs};
 use config::ClusterFile;
 use job::JobSpec;
-use operations::{ApiError, DepositServices, DestinationCredentials};
+use operations::{ApiError, duties::DestinationCredentials, migration::DepositServices};
 use registry::{
     Actor, Command, DomainName, Outcome, Timestamp,
     duties::{

@@ -8,7 +8,7 @@ use escrow::{
     RecordKind, RecordTime,
 };
 use job::JobProgress;
-use operations::DepositScope;
+use operations::migration::DepositScope;
 use parking_lot::Mutex;
 use registry::{
     DomainName, Timestamp,
@@ -77,7 +77,7 @@ impl DepositOrder {
         let tld = tld::by_name(&self.view, &id.tld)?.ok_or(DeliveryError::Changed)?;
         let scope = if is_thin { DepositScope::Thin } else { DepositScope::Full };
         let services = deposit_services(&self.view, self.rdap_url.as_deref())?;
-        let header = operations::deposit_header(
+        let header = operations::migration::deposit_header(
             &self.view,
             &id.tld,
             id.deposit_id(tld.id),
@@ -187,7 +187,7 @@ impl DepositOrder {
         let repository = repository.as_str();
         let (counts, result) = thread::scope(|threads| {
             let writer = threads.spawn(move || {
-                operations::write_deposit(view, header, scope, keys, repository, Box::new(out))
+                operations::migration::write_deposit(view, header, scope, keys, repository, Box::new(out))
             });
             let result = read(&mut reader);
             drop(reader);

@@ -4,7 +4,7 @@ use super::{DeliveryError, SPEC};
 use crate::jobs::{JobError, Jobs};
 use ::delivery::tmdb::{Login, Tmdb};
 use job::{JobProgress, JobSpec};
-use operations::TmchListFile;
+use operations::clearinghouse::TmchListFile;
 use registry::{
     Command, DomainName, HOUR_MS, MINUTE_MS, Timestamp,
     clearinghouse::{ListStep, TmchList, TmchListLoad, is_needed, list_state, trust},

@@ -3,7 +3,7 @@
 use super::{Fleet, reports::Detail};
 use futures_util::future::join_all;
 use job::{JobRegistry, JobSpec};
-use operations::{DiskState, NodeHealth};
+use operations::cluster::{DiskState, NodeHealth};
 use raft::{ConsensusHealth, DiskCondition, RaftRole};
 use std::{
     convert::Infallible,

@@ -6,7 +6,7 @@ use crate::{
     health::consensus_report,
     metrics::{encode_gauge, encode_seconds, zones::encode_family},
 };
-use operations::{DiskState, NodeProblem, WriteStallCause};
+use operations::cluster::{DiskState, NodeProblem, WriteStallCause};
 use prometheus_client::{
     collector::Collector,
     encoding::{DescriptorEncoder, EncodeMetric},

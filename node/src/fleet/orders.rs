@@ -2,7 +2,7 @@
 
 use super::{Fleet, leader_preference::ChosenLeader};
 use futures_util::future::join_all;
-use operations::DrainStatus;
+use operations::cluster::DrainStatus;
 use raft::AppRequestError;
 use serde::{Deserialize, Serialize};
 use std::{

@@ -2,7 +2,7 @@
 
 use super::Fleet;
 use futures_util::future::join_all;
-use operations::{ClusterLoad, RegistrarLoad};
+use operations::node_control::{ClusterLoad, RegistrarLoad};
 use raft::RaftRole;
 use registry::RegistrarId;
 use std::time::Duration;

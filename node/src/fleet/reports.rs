@@ -9,7 +9,10 @@ use crate::health::{
 };
 use futures_util::future::join_all;
 use job::{JobRegistry, JobSpec};
-use operations::{ConsensusReport, MemberState, NodeHealth, Open};
+use operations::{
+    cluster::{ConsensusReport, MemberState, NodeHealth},
+    values::Open,
+};
 use raft::{AppRequestError, HEALTH_REQUEST, RaftRole, network::PeerCallError};
 use std::{
     collections::BTreeSet,

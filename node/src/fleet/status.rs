@@ -6,7 +6,8 @@ use super::{
 };
 use futures_util::future::join_all;
 use operations::{
-    AwaitedNode, ClusterStatus, DateTime, IndexBuildStatus, MemberStatus, NodeHealth, UpgradeStatus,
+    cluster::{AwaitedNode, ClusterStatus, IndexBuildStatus, MemberStatus, NodeHealth, UpgradeStatus},
+    values::DateTime,
 };
 use raft::{ClockState, NodeInfo, RaftStatus};
 use registry::{

@@ -6,7 +6,10 @@
 
 use super::Fleet;
 use futures_util::future::join_all;
-use operations::{ApiError, MemberStatus, TraceEvent, TracePrecision, TraceStep, WriteTrace};
+use operations::{
+    ApiError,
+    cluster::{MemberStatus, TraceEvent, TracePrecision, TraceStep, WriteTrace},
+};
 use raft::CheckpointStep;
 use registry::{Actor, Backend, Command, Outcome, Reply, SvTrid, Unavailable};
 use serde::{Deserialize, Serialize};

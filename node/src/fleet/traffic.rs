@@ -3,7 +3,7 @@
 use super::Fleet;
 use futures_util::future::join_all;
 use net::QueryLimiters;
-use operations::{MemberTraffic, NetworkCount, TrafficReport};
+use operations::cluster::{MemberTraffic, NetworkCount, TrafficReport};
 use raft::RaftRole;
 use registry::repository::query_rules::QueryService;
 use std::time::Duration;

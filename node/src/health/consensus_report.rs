@@ -1,7 +1,7 @@
 //! Puts what consensus measures into the form that nodes exchange, and that `operations` assesses.
 
 use crate::consensus::RaftNode;
-use operations::{ConsensusReport, DiskState, LogConflictReport, WriteStallCause, WriteStallReport};
+use operations::cluster::{ConsensusReport, DiskState, LogConflictReport, WriteStallCause, WriteStallReport};
 use raft::{DiskCondition, StallCause, WriteStall};
 use std::time::Duration;
 

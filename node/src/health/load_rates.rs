@@ -1,6 +1,6 @@
 //! What each registrar has sent to this node in the last minute, from samples of its counters.
 
-use operations::RegistrarLoad;
+use operations::node_control::RegistrarLoad;
 use registry::{QueryCounters, RegistrarId, registrar::LoadCounts};
 use std::{
     collections::{BTreeMap, VecDeque},

@@ -1,6 +1,6 @@
 //! Why a node doesn't serve. `/readyz` shares some of these reasons with `/servingz`.
 
-use operations::MemberState;
+use operations::cluster::MemberState;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NotServing {

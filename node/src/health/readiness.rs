@@ -1,7 +1,7 @@
 //! The facts behind the health checks, and `/readyz`: whether this node can serve registrars.
 
 use super::{NotServing, Replication, Validity, drain::Drain};
-use operations::NodeProblem;
+use operations::cluster::NodeProblem;
 use parking_lot::Mutex;
 use raft::ClockState;
 use std::sync::{

@@ -1,6 +1,6 @@
 //! Keeps the last warnings and errors of this process's log, for the control panel.
 
-use operations::{DateTime, NodeWarning};
+use operations::{cluster::NodeWarning, values::DateTime};
 use parking_lot::Mutex;
 use tracing::{Event, Level, Subscriber};
 use tracing_subscriber::{

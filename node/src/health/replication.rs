@@ -1,7 +1,7 @@
 //! How far this node's data is behind the leader's.
 
 use super::NotServing;
-use operations::LAG_MAX;
+use operations::cluster::LAG_MAX;
 use std::time::Duration;
 
 #[derive(Clone, Copy, Debug)]

@@ -1,7 +1,7 @@
 //! `/servingz`: whether this node answers the public well. Unlike `/readyz`, it needs no leader.
 
 use super::{NotServing, Readiness, ServingQuery, Validity};
-use operations::{MemberState, NodeProblem};
+use operations::cluster::{MemberState, NodeProblem};
 use std::{sync::atomic::Ordering, time::Duration};
 
 impl Readiness {

@@ -5,7 +5,7 @@ use super::{JobError, Jobs};
 use config::{ClusterFile, FeedConfig};
 use http_client::{Addresses, Client, ClientOptions, HttpError, Method, Response, StatusCode};
 use job::{JobProgress, JobSpec};
-use operations::{FeedContentError, FeedMatches, FeedScanner};
+use operations::cases::{FeedContentError, FeedMatches, FeedScanner};
 use registry::{
     Actor, Command, Outcome,
     cases::{self, CaseQueue, Category, Evidence, FEED_BATCH_MAX, FeedReport},

@@ -3,7 +3,7 @@
 use super::{JobError, Jobs};
 use job::JobSpec;
 use net::Shutdown;
-use operations::Services;
+use operations::shared_services::Services;
 use registry::{Actor, Command, auth::api_token::ApiTokensUsed};
 use std::{sync::Arc, time::Duration};
 

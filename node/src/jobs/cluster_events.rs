@@ -3,7 +3,7 @@
 use super::Jobs;
 use crate::registry_clock;
 use job::JobSpec;
-use operations::ElectionRecord;
+use operations::node_control::ElectionRecord;
 use raft::RaftStatus;
 use std::{
     collections::BTreeSet,

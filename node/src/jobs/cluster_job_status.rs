@@ -4,7 +4,7 @@
 use crate::consensus::RaftNode;
 use futures_util::future::join_all;
 use job::{JobRegistry, JobStatus};
-use operations::{DateTime, JobView};
+use operations::{cluster::JobView, values::DateTime};
 use registry::Timestamp;
 use std::time::Duration;
 use storage::codec;

@@ -39,7 +39,7 @@ impl Jobs {
                 if is_bootstrapped {
                     let raft::DataAge { age, lag, .. } = cluster.data_age();
                     let is_idle =
-                        last_progress.1.is_none_or(|at: Instant| at.elapsed() > operations::LAG_MAX);
+                        last_progress.1.is_none_or(|at: Instant| at.elapsed() > operations::cluster::LAG_MAX);
                     let is_stalled = is_idle && !cluster.is_receiving_snapshot();
                     readiness.set_replication(Replication { age, lag, is_stalled });
                 }

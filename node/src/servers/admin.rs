@@ -5,7 +5,7 @@ use admin::{Server, TlsSocket, UnixSocket};
 use config::{ClusterFile, InstalledService, NodeBundle, paths};
 use futures_util::future::OptionFuture;
 use net::Shutdown;
-use operations::Services;
+use operations::shared_services::Services;
 use std::{path::Path, sync::Arc};
 
 pub struct AdminListeners {

@@ -26,7 +26,7 @@ use crate::{
 use command_log::{CommandLog, RetentionLimits};
 use config::{ClusterFile, paths::COMMAND_LOG};
 use job::JobRegistry;
-use operations::Services;
+use operations::shared_services::Services;
 use registry::{SvTridGenerator, engine::feature_level};
 use std::sync::Arc;
 use tokio::{sync::mpsc, task::JoinSet};

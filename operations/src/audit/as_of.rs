@@ -1,8 +1,12 @@
 //! An object as it was at an instant.
 
+use super::HistoryObjectKind;
 use crate::{
-    ApiError, Context, DateTime, HistoryObjectKind, PersonalField, Prepared, Query, Workflow, context::scan,
-    privacy::contact_fields,
+    ApiError, Context, Query, Workflow,
+    context::scan,
+    operation::Prepared,
+    privacy::{PersonalField, contact_fields},
+    values::DateTime,
 };
 use registry::{
     Command, CommandField, ObjectKind, Refusal,

@@ -1,7 +1,7 @@
 //! The criteria that select changes, as users give them.
 
 use super::large_number::{self, LargeNumber};
-use crate::{ApiError, DateTime};
+use crate::{ApiError, values::DateTime};
 use clap::Args;
 use registry::{
     CommandField, Refusal,

@@ -1,6 +1,10 @@
 //! Searches the commands that registrars sent to any node.
 
-use crate::{ApiError, Context, DateTime, Open, Query, take_period};
+use super::take_period;
+use crate::{
+    ApiError, Context, Query,
+    values::{DateTime, Open},
+};
 use clap::Args;
 use command_log::{CommandRecord, CommandSearch, Gap, GapCause, Position};
 use registry::{

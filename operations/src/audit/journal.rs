@@ -1,7 +1,10 @@
 //! Searches the journal, and describes its rows.
 
-use super::large_number::{self, LargeNumber};
-use crate::{ApiError, Context, DateTime, Query, SelectChanges, context::scan};
+use super::{
+    SelectChanges,
+    large_number::{self, LargeNumber},
+};
+use crate::{ApiError, Context, Query, context::scan, values::DateTime};
 use clap::Args;
 use registry::{
     Outcome,

@@ -23,7 +23,7 @@ pub(super) fn optional<'de, D: Deserializer<'de>>(from: D) -> Result<Option<u64>
 
 #[cfg(test)]
 mod tests {
-    use crate::SelectChanges;
+    use crate::audit::SelectChanges;
     use serde_json::{Value, json};
 
     #[test]

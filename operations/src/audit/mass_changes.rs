@@ -1,6 +1,6 @@
 //! The alarms for mass changes.
 
-use crate::{ApiError, Context, DateTime, Mutation, Prepared, Query};
+use crate::{ApiError, Context, Mutation, Query, operation::Prepared, values::DateTime};
 use clap::Args;
 use registry::{
     Command, CommandField, Refusal, RegistrarId,

@@ -1,6 +1,6 @@
 //! The history of an object.
 
-use crate::{ApiError, Context, DateTime, Query, context::scan};
+use crate::{ApiError, Context, Query, context::scan, values::DateTime};
 use registry::{ObjectKind, audit::history, auth::Tenant};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

@@ -1,7 +1,12 @@
 //! Finds the outcome of a command by its svTRID.
 
 use super::{JournalRowView, journal::to_view};
-use crate::{ApiError, ApiErrorKind, Context, DateTime, ParseFieldError, Workflow, context::scan};
+use crate::{
+    ApiError, Context, Workflow,
+    api_error::{ApiErrorKind, ParseFieldError},
+    context::scan,
+    values::DateTime,
+};
 use clap::Args;
 use registry::{
     Command, DAY_MS, SvTrid, Timestamp,

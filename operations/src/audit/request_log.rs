@@ -3,7 +3,7 @@
 //! Lines are written when their values are dropped. A client that hangs up cancels its request, but not a command that
 //! is on its way, and must still leave a line.
 
-use crate::{ApiError, ApiErrorKind, can_await_approval};
+use crate::{ApiError, api_error::ApiErrorKind, auth::can_await_approval};
 use parking_lot::Mutex;
 use registry::{Command, Outcome, Refusal, Reply, SvTrid, Unavailable};
 use security_log::{Client, EventKind, EventOutcome, SecurityEvent};

@@ -1,6 +1,6 @@
 //! Finds a date or time among the words of a search.
 
-use crate::{parse_time, parse_time_of_day};
+use crate::values::{parse_time, parse_time_of_day};
 use registry::{DAY_MS, MINUTE_MS, Timestamp};
 use std::ops::Range;
 

@@ -1,6 +1,11 @@
 //! Tokens for the registrars' HTTP API, and who may use that API.
 
-use crate::{ApiError, Context, DateTime, Mutation, Prepared, Query, Secret, Services, Workflow};
+use crate::{
+    ApiError, Context, Mutation, Query, Workflow,
+    operation::Prepared,
+    shared_services::Services,
+    values::{DateTime, Secret},
+};
 use clap::Args;
 use registry::{
     Command, CommandField, HOUR_MS, Refusal, RegistrarId, Timestamp,

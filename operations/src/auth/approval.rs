@@ -2,8 +2,13 @@
 
 use super::{command_title, user_removal::credentials_hint};
 use crate::{
-    ApiError, CommandDetails, Comparison, Context, DateTime, Mutation, ObjectChange, Open, PolicyChange,
-    Prepared, Query, RecordDiff, context::scan, operation::with_valid_reason,
+    ApiError, Context, Mutation, Query,
+    comparison::{Comparison, ObjectChange, RecordDiff},
+    context::scan,
+    dry_run::CommandDetails,
+    operation::{Prepared, with_valid_reason},
+    tld::PolicyChange,
+    values::{DateTime, Open},
 };
 use clap::Args;
 use registry::{
@@ -115,7 +120,7 @@ impl Query for ShowApproval {
         comparison.reveal(context, &view);
 
         let overridden = crate::dry_run::overrides::staff_warnings(context, &view, &command, &preview)?;
-        let dependents = crate::loss_warnings(&view, &preview.losses)?;
+        let dependents = crate::domain::loss_warnings(&view, &preview.losses)?;
         let CommandDetails { effects, policy, warnings, caveats } =
             match CommandDetails::new(context, view, *command, preview.entries).await {
                 // A request that no longer makes sense must still be readable.

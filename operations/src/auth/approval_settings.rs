@@ -1,6 +1,6 @@
 //! The parts of four-eyes approval that a registry can turn on and off.
 
-use crate::{ApiError, Context, Mutation, Prepared, Query};
+use crate::{ApiError, Context, Mutation, Query, operation::Prepared};
 use clap::Args;
 use registry::{
     Command,

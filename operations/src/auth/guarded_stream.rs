@@ -1,6 +1,6 @@
 //! Breaks a stream off when its caller loses access. An export can last much longer than a suspension takes.
 
-use crate::{Chunks, Context};
+use crate::{Context, operation::Chunks};
 use std::io;
 use tokio::sync::mpsc;
 

@@ -1,7 +1,12 @@
 //! Invitations and e-mail addresses of users.
 
+use super::AddUser;
 use crate::{
-    AddUser, ApiError, Context, CreateRegistrar, DateTime, Mutation, Prepared, Query, Secret, Services,
+    ApiError, Context, Mutation, Query,
+    operation::Prepared,
+    registrar::CreateRegistrar,
+    shared_services::Services,
+    values::{DateTime, Secret},
 };
 use clap::Args;
 use registry::{
@@ -82,7 +87,7 @@ impl Mutation for AccreditRegistrar {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
         let Command::RegistrarCreate(registrar) = self.registrar.prepare(context).await?.command else {
             return Err(ApiError::new(
-                crate::ApiErrorKind::Internal,
+                crate::api_error::ApiErrorKind::Internal,
                 "internal",
                 "no registrar was prepared",
             ));

@@ -1,6 +1,6 @@
 //! The credentials of others that a user made or could see, and the commands that end them.
 
-use crate::{ApiError, Context, Open, Query, context::scan};
+use crate::{ApiError, Context, Query, context::scan, values::Open};
 use clap::Args;
 use config::command_hint::quote;
 use registry::{

@@ -1,6 +1,6 @@
 //! Hashes and seals passwords, on a limited number of blocking threads.
 
-use crate::{ApiError, ApiErrorKind, Secret};
+use crate::{ApiError, api_error::ApiErrorKind, values::Secret};
 use registry::{
     auth,
     crypto::{

@@ -1,6 +1,6 @@
 //! Roles and their permissions.
 
-use crate::{ApiError, Context, Mutation, Prepared, Query};
+use crate::{ApiError, Context, Mutation, Query, operation::Prepared};
 use clap::Args;
 use registry::{
     Command,

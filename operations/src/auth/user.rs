@@ -2,8 +2,12 @@
 
 use super::password_hasher::no_keys;
 use crate::{
-    ApiError, CertificateView, Context, DateTime, Mutation, Prepared, Query, Secret,
-    values::certificate::{certificate_view, parse_fingerprint, parse_user_certificate},
+    ApiError, Context, Mutation, Query,
+    operation::Prepared,
+    values::{
+        CertificateView, DateTime, Secret,
+        certificate::{certificate_view, parse_fingerprint, parse_user_certificate},
+    },
 };
 use clap::Args;
 use registry::{

@@ -1,10 +1,9 @@
 //! Removes a user, and reports the credentials that outlive them.
 
-use super::api_token::tokens_created_by;
-use crate::{
-    ApiError, ApiErrorKind, ApiTokenView, Context, KnownCredentialView, ListKnownCredentials, Mutation,
-    Prepared, Query, RevokeApiToken, Workflow,
+use super::{
+    ApiTokenView, KnownCredentialView, ListKnownCredentials, RevokeApiToken, api_token::tokens_created_by,
 };
+use crate::{ApiError, Context, Mutation, Query, Workflow, api_error::ApiErrorKind, operation::Prepared};
 use clap::Args;
 use registry::{
     Command,

@@ -1,6 +1,6 @@
 //! Suspends a user, and lifts that.
 
-use crate::{ApiError, Context, Mutation, Prepared};
+use crate::{ApiError, Context, Mutation, operation::Prepared};
 use clap::Args;
 use registry::{
     Command,

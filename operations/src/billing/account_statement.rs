@@ -3,7 +3,11 @@
 use super::{
     parse_amount::parse_currency, post_manual_entry::parse_entry_key, registrar_accounts::registrar_id,
 };
-use crate::{ApiError, Context, DateTime, Open, Query, context::scan};
+use crate::{
+    ApiError, Context, Query,
+    context::scan,
+    values::{DateTime, Open},
+};
 use clap::Args;
 use registry::{
     Timestamp,
@@ -82,7 +86,7 @@ impl Query for ShowStatement {
 fn parse_bound(field: &'static str, text: Option<&str>) -> Result<Option<Timestamp>, ApiError> {
     let invalid =
         || ApiError::bad_request(field, format!("{field}: write 2027-03-01 or 2027-03-01T12:00:00Z"));
-    text.map(|text| crate::parse_time(text).ok_or_else(invalid)).transpose()
+    text.map(|text| crate::values::parse_time(text).ok_or_else(invalid)).transpose()
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

@@ -2,7 +2,8 @@
 
 use super::parse_amount::parse_amount;
 use crate::{
-    ApiError, Context, DateTime, Mutation, Prepared, Query, Workflow, context::scan, tld::show::find_tld,
+    ApiError, Context, Mutation, Query, Workflow, context::scan, operation::Prepared, tld::show::find_tld,
+    values::DateTime,
 };
 use clap::Args;
 use registry::{
@@ -24,10 +25,10 @@ const ALPHABET: &[u8; 32] = b"abcdefghijkmnpqrstuvwxyz23456789";
 pub struct CreateToken {
     /// The TLD
     #[arg(value_name = "TLD")]
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub zone: String,
     /// Labels that the token is for
-    #[serde(default, deserialize_with = "crate::any_script::a_labels")]
+    #[serde(default, deserialize_with = "crate::values::any_script::a_labels")]
     #[arg(long = "label", value_name = "LABEL")]
     pub labels: Vec<String>,
     /// Price classes that it is for [default: standard]
@@ -129,7 +130,7 @@ pub struct TokenCreated {
 pub struct ListTokens {
     /// The TLD
     #[arg(value_name = "TLD")]
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub zone: String,
 }
 

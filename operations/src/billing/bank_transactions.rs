@@ -2,8 +2,8 @@
 
 use super::{invoices::original_number, registrar_accounts::ensure_own_currency};
 use crate::{
-    ApiError, Context, Mutation, Open, Prepared, Query, context::scan,
-    dry_run::repeated_entries::ensure_no_duplicate,
+    ApiError, Context, Mutation, Query, context::scan, dry_run::repeated_entries::ensure_no_duplicate,
+    operation::Prepared, values::Open,
 };
 use clap::Args;
 use finance::DoubtKind;

@@ -1,6 +1,6 @@
 //! Sets a registrar's VAT number and price group.
 
-use crate::{ApiError, Context, Mutation, Prepared};
+use crate::{ApiError, Context, Mutation, operation::Prepared};
 use clap::Args;
 use registry::{Command, registrar};
 use schemars::JsonSchema;

@@ -1,7 +1,7 @@
 //! Closes a month, which issues its invoices.
 
 use super::invoices::{InvoiceView, parse_month, to_view, with_open};
-use crate::{ApiError, ApiErrorKind, Context, Workflow, context::scan};
+use crate::{ApiError, Context, Workflow, api_error::ApiErrorKind, context::scan};
 use clap::Args;
 use registry::{
     Command, Refusal, Reply,

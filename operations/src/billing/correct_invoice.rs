@@ -2,8 +2,8 @@
 
 use super::{billing_profile::normalize_vat_id, invoices::load_invoice};
 use crate::{
-    ApiError, Context, Mutation, Prepared,
-    operation::{MutationReply, SubmittedCommand},
+    ApiError, Context, Mutation,
+    operation::{MutationReply, Prepared, SubmittedCommand},
 };
 use clap::Args;
 use registry::{

@@ -6,7 +6,7 @@ use super::{
     duplicate_payments::KnownPayments,
     parse_amount::parse_currency,
 };
-use crate::{ApiError, Context, Prepared, Workflow, context::scan};
+use crate::{ApiError, Context, Workflow, context::scan, operation::Prepared};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use clap::Args;
 use decoding::Encoding;

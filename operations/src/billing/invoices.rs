@@ -1,8 +1,9 @@
 //! Lists invoices, and returns them as documents.
 
-use crate::{ApiError, ApiErrorKind, Context, Open, Query, context::scan, invoice_xml};
+use crate::{ApiError, Context, Query, api_error::ApiErrorKind, context::scan, values::Open};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use clap::Args;
+use finance::invoice_xml;
 use registry::{
     CommandField, Refusal,
     billing::{self, Invoice, InvoiceNumber, InvoiceStatus, Money, PaymentReference, TaxTreatment},

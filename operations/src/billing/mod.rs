@@ -32,7 +32,6 @@ pub use billing_profile::*;
 pub use close_month::*;
 pub use correct_invoice::*;
 pub use effects::*;
-pub use finance::invoice_xml;
 pub use import_statement::*;
 pub use invoices::*;
 pub use known_payment::KnownPayment;

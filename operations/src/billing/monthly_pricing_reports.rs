@@ -1,7 +1,7 @@
 //! Monthly reports on promotions, tokens, early access, premium names and registrar-specific prices.
 
 use super::invoices::parse_month;
-use crate::{ApiError, Context, DateTime, Query, context::scan};
+use crate::{ApiError, Context, Query, context::scan, values::DateTime};
 use clap::Args;
 use registry::{
     CommandKind, Timestamp, TldId,

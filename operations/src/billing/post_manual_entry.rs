@@ -2,8 +2,11 @@
 
 use super::{invoices::original_number, parse_amount::parse_amount};
 use crate::{
-    ApiError, ApiErrorKind, Context, Mutation, Prepared, SubmittedCommand, Workflow, context::scan,
-    dry_run::repeated_entries::ensure_no_duplicate, operation::MutationReply,
+    ApiError, Context, Mutation, Workflow,
+    api_error::ApiErrorKind,
+    context::scan,
+    dry_run::repeated_entries::ensure_no_duplicate,
+    operation::{MutationReply, Prepared, SubmittedCommand},
 };
 use registry::{
     Actor, Command, Outcome, Timestamp, billing,

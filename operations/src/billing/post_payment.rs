@@ -5,8 +5,11 @@ use super::{
     registrar_accounts::ensure_own_currency,
 };
 use crate::{
-    ApiError, ApiErrorKind, Context, Mutation, Prepared, Query, Receipt, Workflow, context::scan,
+    ApiError, Context, Mutation, Query, Workflow,
+    api_error::ApiErrorKind,
+    context::scan,
     dry_run::repeated_entries::ensure_no_duplicate,
+    operation::{Prepared, Receipt},
 };
 use registry::{Actor, Command, Outcome, Refusal, Timestamp, billing, engine::apply};
 use schemars::JsonSchema;
@@ -103,7 +106,7 @@ fn payment_command(view: &View, payment: PostPayment) -> Result<billing::RecordP
     let money = parse_amount(&payment.amount)?;
     let reference = normalize_bank_reference::resolve(view, money.currency, &payment.reference)?;
     ensure_own_currency(view, &payment.registrar, money.currency)?;
-    let day = payment.day.as_deref().map(|day| crate::parse_day(day, None)).transpose();
+    let day = payment.day.as_deref().map(|day| crate::values::parse_day(day, None)).transpose();
     let day = day.map_err(|error| ApiError::bad_request("day", error.to_string()))?;
     let record = billing::RecordPayment { registrar: payment.registrar, money, reference, day };
 

@@ -1,7 +1,7 @@
 //! Skips the invoice numbers that were issued after the moment that a restore went back to.
 
 use super::invoices::parse_number;
-use crate::{ApiError, Context, Mutation, Prepared};
+use crate::{ApiError, Context, Mutation, operation::Prepared};
 use clap::Args;
 use registry::{
     Command,

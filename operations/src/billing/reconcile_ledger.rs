@@ -2,8 +2,9 @@
 
 use super::invoices::parse_month;
 use crate::{
-    ApiError, Chunks, Context, Query, Stream,
+    ApiError, Context, Query, Stream,
     context::scan,
+    operation::Chunks,
     progress_stream::{ROWS_PER_LINE, RowCounter, stream_progress},
 };
 use registry::billing::{self, Reconciliation};

@@ -1,7 +1,7 @@
 //! Lists, opens and closes registrars' accounts, and sets their credit limits.
 
 use super::parse_amount::{parse_currency, parse_units};
-use crate::{ApiError, Context, Mutation, Prepared, Query, context::scan};
+use crate::{ApiError, Context, Mutation, Query, context::scan, operation::Prepared};
 use clap::Args;
 use registry::{
     Command, CommandField, Refusal, RegistrarId,

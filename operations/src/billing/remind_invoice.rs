@@ -1,7 +1,7 @@
 //! Reminds a registrar of an overdue invoice.
 
 use super::invoices::original_number;
-use crate::{ApiError, Context, Mutation, Prepared};
+use crate::{ApiError, Context, Mutation, operation::Prepared};
 use clap::Args;
 use registry::{Command, billing::InvoiceRemind};
 use schemars::JsonSchema;

@@ -3,7 +3,7 @@
 use super::{
     known_payment::payments_with_reference, normalize_bank_reference, registrar_accounts::registrar_id,
 };
-use crate::{ApiError, Context, Mutation, Prepared};
+use crate::{ApiError, Context, Mutation, operation::Prepared};
 use clap::Args;
 use registry::{
     Command, CommandField, Refusal,

@@ -1,7 +1,9 @@
 //! The registry's own details for invoices, and its approval thresholds.
 
 use super::parse_amount::{parse_amount, parse_currency};
-use crate::{ApiError, Context, DateTime, Mutation, Prepared, Query, api_error::superseded};
+use crate::{
+    ApiError, Context, Mutation, Query, api_error::superseded, operation::Prepared, values::DateTime,
+};
 use registry::{
     Command,
     billing::{self, Currency, Decimal, Money, VatAt},

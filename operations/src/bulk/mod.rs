@@ -7,8 +7,9 @@ pub use progress::*;
 pub use review::*;
 
 use crate::{
-    ApiError, Context, Mutation, Prepared, SelectChanges, SubmittedCommand,
-    operation::{MutationReply, with_valid_reason},
+    ApiError, Context, Mutation,
+    audit::SelectChanges,
+    operation::{MutationReply, Prepared, SubmittedCommand, with_valid_reason},
 };
 use clap::Args;
 use registry::{
@@ -52,10 +53,10 @@ pub struct PortfolioSpec {
     /// The clID of the sponsor.
     pub registrar: Option<String>,
     /// Only the domains of this TLD.
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub tld: Option<String>,
     /// Only these domains, at most 5,000.
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub names: Vec<String>,
 }
 

@@ -4,7 +4,11 @@ use super::{
     not_found,
     review::{BULK_ITEMS_MAX, BulkItemView},
 };
-use crate::{ApiError, Context, DateTime, Open, Query, context::scan};
+use crate::{
+    ApiError, Context, Query,
+    context::scan,
+    values::{DateTime, Open},
+};
 use registry::{
     audit::history::Author,
     auth::Tenant,

@@ -1,7 +1,12 @@
 //! What a bulk job would do, for its author and its approver.
 
 use super::BulkWorkSpec;
-use crate::{ApiError, Caveat, Context, Open, Query, context::scan, dry_run::overrides::override_caveats};
+use crate::{
+    ApiError, Context, Query,
+    context::scan,
+    dry_run::{Caveat, overrides::override_caveats},
+    values::Open,
+};
 use registry::{
     ObjectKind, Refusal,
     bulk::{

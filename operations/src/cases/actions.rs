@@ -4,7 +4,7 @@ use super::{
     CASE_AUDIENCE, MeasureOptions, ReportedDomains, audience, choices, defang, host_of, measure_audience,
     parse_word,
 };
-use crate::{ApiError, Context, DateTime, Mutation, Prepared};
+use crate::{ApiError, Context, Mutation, operation::Prepared, values::DateTime};
 use clap::Args;
 use registry::{
     Command,

@@ -1,7 +1,9 @@
 //! Attaches files to a case, downloads them and erases them.
 
 use super::{author, open_document};
-use crate::{ApiError, Context, DateTime, Mutation, Prepared, Query, Workflow, context::scan};
+use crate::{
+    ApiError, Context, Mutation, Query, Workflow, context::scan, operation::Prepared, values::DateTime,
+};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use clap::Args;
 use registry::{

@@ -154,7 +154,10 @@ impl FeedScanner {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{ListKind, NameList, defang_text};
+    use crate::{
+        cases::defang_text,
+        values::{ListKind, NameList},
+    };
     use storage::Store;
 
     const SAMPLE: &[u8] = b"# id,url\n\"1\",\"https://a.example/x?y\",\"online\"\r\n0.0.0.0 b.example\n\

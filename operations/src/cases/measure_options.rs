@@ -2,8 +2,8 @@
 
 use super::parse_word;
 use crate::{
-    ApiError, DsRecord,
-    domain::{parse_dnssec, parse_ds_records},
+    ApiError,
+    domain::{DsRecord, parse_dnssec, parse_ds_records},
 };
 use clap::Args;
 use registry::{
@@ -30,7 +30,7 @@ pub struct MeasureOptions {
     pub hours: Option<u16>,
     /// For redirect: the name servers that replace those of the domains
     #[arg(long = "ns", value_name = "HOST")]
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub name_servers: Vec<String>,
     /// For redirect: the DS records that replace those of the domain; on the command line in quotes: "12345 13 2 49FD…"
     #[arg(long, value_name = "RECORD")]

@@ -22,7 +22,7 @@ pub use reported_names::*;
 pub use show::*;
 pub use statistics::*;
 
-use crate::{ApiError, Services};
+use crate::{ApiError, shared_services::Services};
 use clap::builder::PossibleValuesParser;
 use registry::{
     EmailAddress,

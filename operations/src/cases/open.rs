@@ -5,7 +5,10 @@ use super::{
     measure_audience, parse_word,
 };
 use crate::{
-    ApiError, Context, DateTime, Mutation, Prepared, Services, SubmittedCommand, operation::MutationReply,
+    ApiError, Context, Mutation,
+    operation::{MutationReply, Prepared, SubmittedCommand},
+    shared_services::Services,
+    values::DateTime,
 };
 use clap::Args;
 use registry::{

@@ -4,7 +4,12 @@ use super::{
     AttachmentView, attachments::attachment_views, choices, defang, defang_text, domain_above, host_of,
     parse_word,
 };
-use crate::{ApiError, Context, DateTime, NameStateView, Open, Query, context::scan};
+use crate::{
+    ApiError, Context, Query,
+    context::scan,
+    domain::NameStateView,
+    values::{DateTime, Open},
+};
 use clap::Args;
 use registry::{
     Actor, RegistrarId,

@@ -25,7 +25,7 @@ pub struct CountDomainCases {
     pub to: Option<String>,
     /// Only domains of this TLD
     #[arg(long, value_name = "TLD")]
-    #[serde(default, deserialize_with = "crate::any_script::a_labels")]
+    #[serde(default, deserialize_with = "crate::values::any_script::a_labels")]
     pub tld: Option<String>,
 }
 

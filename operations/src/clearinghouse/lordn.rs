@@ -1,6 +1,11 @@
 //! Lists, sends and corrects the reports of registered names.
 
-use crate::{ApiError, Context, DateTime, Mutation, Open, Prepared, Query, tld::show::find_tld};
+use crate::{
+    ApiError, Context, Mutation, Query,
+    operation::Prepared,
+    tld::show::find_tld,
+    values::{DateTime, Open},
+};
 use clap::{Args, ValueEnum};
 use registry::{
     Command, CommandField, Refusal,

@@ -1,6 +1,9 @@
 //! The trust anchors, the age of the lists, and what is due.
 
-use crate::{ApiError, Context, DateTime, Open, Query};
+use crate::{
+    ApiError, Context, Query,
+    values::{DateTime, Open},
+};
 use data_encoding::HEXLOWER;
 use registry::{
     clearinghouse::{TmchDuty, TmchDutyStatus, TmchList, duties, list_state, trust},

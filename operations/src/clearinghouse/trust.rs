@@ -1,7 +1,7 @@
 //! Sets the trust anchors of signed marks and lists.
 
 use super::{decode, invalid};
-use crate::{ApiError, Context, Mutation, Prepared};
+use crate::{ApiError, Context, Mutation, operation::Prepared};
 use openpgp::PublicKey;
 use registry::{
     Command,

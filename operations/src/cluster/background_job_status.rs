@@ -1,6 +1,6 @@
 //! The state of the background jobs of all nodes.
 
-use crate::{ApiError, Context, DateTime, Query};
+use crate::{ApiError, Context, Query, values::DateTime};
 use registry::{
     Freshness,
     billing::InvoiceNumber,

@@ -1,6 +1,6 @@
 //! Backups of the cluster.
 
-use crate::{ApiError, ApiErrorKind, Context, DateTime, Query, Workflow};
+use crate::{ApiError, Context, Query, Workflow, api_error::ApiErrorKind, values::DateTime};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::fmt;

@@ -1,6 +1,6 @@
 //! The registry's time, and the nodes' clocks.
 
-use crate::{ApiError, ApiErrorKind, Context, DateTime, Query, Workflow};
+use crate::{ApiError, Context, Query, Workflow, api_error::ApiErrorKind, values::DateTime};
 use clap::Args;
 use registry::{
     Actor, Command, Outcome, Reply, TimeSpan, Timestamp, cluster::test_clock, engine::scheduler, repository,

@@ -1,6 +1,6 @@
 //! What a node measures about its part in consensus: its disk, its links, and as the leader, the writes.
 
-use crate::Open;
+use crate::values::Open;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};

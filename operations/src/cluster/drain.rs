@@ -1,7 +1,7 @@
 //! Takes a node out of service, and back in. Both are local to the node, so they need no leader.
 
-use super::fault_drills::drill_running;
-use crate::{ApiError, ApiErrorKind, ClusterStatus, Context, MemberState, MemberStatus, Workflow};
+use super::{ClusterStatus, MemberState, MemberStatus, fault_drills::drill_running};
+use crate::{ApiError, Context, Workflow, api_error::ApiErrorKind};
 use clap::Args;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -151,7 +151,7 @@ fn last_edge(id: u64) -> ApiError {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::NodeHealth;
+    use crate::cluster::NodeHealth;
 
     fn node(id: u64, state: MemberState, services: &[&str]) -> MemberStatus {
         let addresses = services.iter().map(|name| ((*name).to_owned(), String::new())).collect();

@@ -1,7 +1,7 @@
 //! Ends the hold after a restore, and releases or discards the zone changes, mail and webhooks that wait.
 
 use super::background_job_status::published_zones;
-use crate::{ApiError, ApiErrorKind, Context, Mutation, Prepared, Workflow};
+use crate::{ApiError, Context, Mutation, Workflow, api_error::ApiErrorKind, operation::Prepared};
 use clap::Args;
 use registry::{
     Command,

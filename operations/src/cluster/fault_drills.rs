@@ -1,7 +1,10 @@
 //! Drills: deliberate faults, and how the cluster coped.
 
+use super::MemberStatus;
 use crate::{
-    ApiError, ApiErrorKind, Context, DateTime, MemberStatus, Open, ParseFieldError, Query, Workflow,
+    ApiError, Context, Query, Workflow,
+    api_error::{ApiErrorKind, ParseFieldError},
+    values::{DateTime, Open},
 };
 use registry::{
     Freshness, Timestamp,

@@ -2,7 +2,9 @@
 
 use super::fault_drills::drill_running;
 use crate::{
-    ApiError, ApiErrorKind, Context, Workflow, api_error::superseded, values::certificate::parse_fingerprint,
+    ApiError, Context, Workflow,
+    api_error::{ApiErrorKind, superseded},
+    values::certificate::parse_fingerprint,
 };
 use clap::Args;
 use registry::{

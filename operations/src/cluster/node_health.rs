@@ -1,7 +1,8 @@
 //! What a node reports about itself, and the state that follows from all reports. `cluster status`, `doctor` and the
 //! panel only translate this.
 
-use crate::{ClusterStatus, ConsensusReport, DateTime, MemberStatus, Open};
+use super::{ClusterStatus, ConsensusReport, MemberStatus};
+use crate::values::{DateTime, Open};
 use registry::cluster::node::NodeRole;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -170,7 +171,7 @@ impl ClusterStatus {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::DiskState;
+    use crate::cluster::DiskState;
     use registry::Timestamp;
 
     fn edge(id: u64, state: MemberState, lag_ms: u64, disk: DiskState) -> MemberStatus {

@@ -2,10 +2,8 @@
 //!
 //! `/readyz`, the metrics, `cluster status`, `can-stop`, `doctor` and the panel only translate this.
 
-use crate::{
-    ClusterStatus, ConsensusReport, DiskState, FindingText, LogConflictReport, MemberStatus, WriteStallCause,
-    text,
-};
+use super::{ClusterStatus, ConsensusReport, DiskState, LogConflictReport, MemberStatus, WriteStallCause};
+use crate::{doctor::FindingText, text};
 use registry::cluster::{node::NodeRole, quorum::QuorumObstacle};
 use std::fmt;
 
@@ -228,7 +226,7 @@ impl ClusterStatus {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{MemberState, NodeHealth, WriteStallReport};
+    use crate::cluster::{MemberState, NodeHealth, WriteStallReport};
 
     /// Three voters that have applied everything. Node 1 leads.
     fn cluster(reports: [Option<ConsensusReport>; 3]) -> ClusterStatus {

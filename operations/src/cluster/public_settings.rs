@@ -1,6 +1,6 @@
 //! The terms, the query rates and the other settings that every node follows.
 
-use crate::{ApiError, Context, Mutation, Prepared, Query, values::network::parse_networks};
+use crate::{ApiError, Context, Mutation, Query, operation::Prepared, values::network::parse_networks};
 use clap::Args;
 use ipnet::IpNet;
 use registry::{

@@ -1,8 +1,10 @@
 //! Blocks a network's public queries, or gives it another rate or a quota.
 
 use crate::{
-    ApiError, Context, DateTime, Mutation, Prepared, Query, SubmittedCommand, context::scan,
-    operation::MutationReply, values::network::parse_networks,
+    ApiError, Context, Mutation, Query,
+    context::scan,
+    operation::{MutationReply, Prepared, SubmittedCommand},
+    values::{DateTime, network::parse_networks},
 };
 use clap::Args;
 use ipnet::IpNet;

@@ -1,6 +1,6 @@
 //! Puts the cluster's status into the form that [`Quorum::check`] takes, and asks it.
 
-use crate::{ClusterStatus, ConsensusReport, DiskState, LAG_MAX, MemberState, MemberStatus};
+use super::{ClusterStatus, ConsensusReport, DiskState, LAG_MAX, MemberState, MemberStatus};
 use registry::cluster::{
     node::NodeRole,
     quorum::{Quorum, VoterChange, VoterDisk, VoterFacts},
@@ -136,7 +136,8 @@ mod tests {
     #[test]
     fn a_drill_holds_up_every_change_unless_only_an_edge_reports_it() {
         let mut status = cluster(3, 4);
-        status.members[3].health = Some(crate::NodeHealth { drill: true, ..crate::NodeHealth::default() });
+        status.members[3].health =
+            Some(crate::cluster::NodeHealth { drill: true, ..crate::cluster::NodeHealth::default() });
         for change in [Stop(3), Remove(3), Promote(4)] {
             assert_eq!(verdict(&status, change), "a drill is running, and may take a voter away");
         }

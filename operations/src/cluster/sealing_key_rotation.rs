@@ -1,8 +1,12 @@
 //! The epochs of the sealing keys. Secrets are never sent here: exporting and importing work on files.
 
 use crate::{
-    ApiError, ApiErrorKind, Context, DateTime, Mutation, NodeKeys, Open, Prepared, Query, Workflow,
+    ApiError, Context, Mutation, Query, Workflow,
+    api_error::ApiErrorKind,
     context::scan,
+    node_control::NodeKeys,
+    operation::Prepared,
+    values::{DateTime, Open},
 };
 use clap::Args;
 use registry::{

@@ -1,6 +1,10 @@
 //! The cluster's state: its leader, and each member's progress.
 
-use crate::{ApiError, AwaitedNode, Context, DateTime, MemberState, NodeHealth, Open, Query, UpgradeStatus};
+use super::{AwaitedNode, MemberState, NodeHealth, UpgradeStatus};
+use crate::{
+    ApiError, Context, Query,
+    values::{DateTime, Open},
+};
 use registry::{cluster::node::NodeRole, indexes};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

@@ -1,6 +1,6 @@
 //! The way of one write through the cluster.
 
-use crate::{ApiError, Context, Open, Query};
+use crate::{ApiError, Context, Query, values::Open};
 use registry::cluster::node::NodeRole;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

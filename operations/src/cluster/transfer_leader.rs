@@ -1,6 +1,6 @@
 //! Hands leadership to another voter.
 
-use crate::{ApiError, ApiErrorKind, Context, Workflow};
+use crate::{ApiError, Context, Workflow, api_error::ApiErrorKind};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

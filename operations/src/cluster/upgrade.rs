@@ -1,8 +1,12 @@
 //! The next raise of the feature level: when it happens by itself, what it changes, and what staff can choose.
 
+use super::MemberStatus;
 use crate::{
-    ApiError, ApiErrorKind, Context, DateTime, FindingText, MemberStatus, Workflow, doctor::comma_separated,
+    ApiError, Context, Workflow,
+    api_error::ApiErrorKind,
+    doctor::{FindingText, comma_separated},
     text,
+    values::DateTime,
 };
 use registry::{
     Command, Timestamp,

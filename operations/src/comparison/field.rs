@@ -1,6 +1,6 @@
 //! One field of a record, with its values before and after a command.
 
-use crate::FieldChangeView;
+use crate::audit::FieldChangeView;
 use registry::{
     Timestamp, audit::history::FieldChange, billing::Money, engine::record_with_history::FieldValue,
 };

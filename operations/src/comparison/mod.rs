@@ -16,7 +16,7 @@ mod tld;
 
 pub use field::{EmptyMeaning, FieldDiff, ListEdit};
 
-use crate::{Context, PolicyChange};
+use crate::{Context, tld::PolicyChange};
 use collector::Collector;
 use registry::{
     Command,
@@ -111,7 +111,7 @@ impl RecordDiff {
     /// Only the new values, as `change salt.example: sponsor = beta`.
     pub(crate) fn requested_lines(&self) -> Vec<String> {
         let verb = if self.change_kind == ChangeKind::Created { "create" } else { "change" };
-        let line = |it: crate::FieldChangeView| {
+        let line = |it: crate::audit::FieldChangeView| {
             format!("{verb} {}: {} = {}", self.title(), it.field, it.after.unwrap_or_default())
         };
         self.fields.iter().map(FieldDiff::to_view).map(line).collect()
@@ -219,7 +219,7 @@ impl Comparison {
     }
 }
 
-fn change_effect(object: &str, change: &crate::FieldChangeView) -> String {
+fn change_effect(object: &str, change: &crate::audit::FieldChangeView) -> String {
     format!("change {object}: {change}")
 }
 
@@ -249,5 +249,5 @@ pub(crate) fn readable_email(
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ObjectChange {
     pub object: String,
-    pub changes: Vec<crate::FieldChangeView>,
+    pub changes: Vec<crate::audit::FieldChangeView>,
 }

@@ -1,6 +1,7 @@
 //! Creates a contact for a registrar from plain fields.
 
-use crate::{ApiError, Context, CreateContact, Mutation, Prepared, values::any_script};
+use super::CreateContact;
+use crate::{ApiError, Context, Mutation, operation::Prepared, values::any_script};
 use clap::Args;
 use registry::{
     contact::{ContactData, IdentityKind, IdentityNumber, Phone, PostalInfo, PostalInfoType},

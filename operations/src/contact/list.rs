@@ -1,9 +1,12 @@
 //! Lists contacts, page by page.
 
 use crate::{
-    ApiError, Context, DateTime, Query,
+    ApiError, Context, Query,
     context::scan,
-    object_lists::{page_size, sponsor},
+    values::{
+        DateTime,
+        object_lists::{page_size, sponsor},
+    },
 };
 use clap::Args;
 use registry::{registrar, view::paged_lists};

@@ -11,7 +11,10 @@ pub use list::*;
 pub use search::*;
 
 use crate::{
-    ApiError, Context, DateTime, Mutation, Open, Prepared, Workflow, auth::password_hasher::no_keys,
+    ApiError, Context, Mutation, Workflow,
+    auth::password_hasher::no_keys,
+    operation::Prepared,
+    values::{DateTime, Open},
 };
 use clap::Args;
 use registry::{
@@ -77,7 +80,7 @@ pub struct UpdateContact {
     /// of the measure `update`.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[arg(skip)]
-    pub measure: Option<crate::StatusPreset>,
+    pub measure: Option<crate::domain::StatusPreset>,
     /// The reason, kept in the journal and sent to the registrar
     #[arg(long, value_name = "TEXT")]
     pub reason: String,

@@ -5,7 +5,7 @@
 //! filters match. Its first use after a start builds the index, and later ones follow the journal. So the index
 //! costs a write nothing.
 
-use crate::{ApiError, Context, Prepared, Services, Workflow, context::scan};
+use crate::{ApiError, Context, Workflow, context::scan, operation::Prepared, shared_services::Services};
 use clap::Args;
 use icu_normalizer::DecomposingNormalizerBorrowed;
 use registry::{

@@ -1,8 +1,11 @@
 //! The disclosure queue: requests for data that is not public, and the decisions of staff.
 
 use crate::{
-    ApiError, ApiErrorKind, Context, DateTime, Mutation, Open, Prepared, Query, SubmittedCommand, Workflow,
-    auth::password_hasher::no_keys, operation::MutationReply,
+    ApiError, Context, Mutation, Query, Workflow,
+    api_error::ApiErrorKind,
+    auth::password_hasher::no_keys,
+    operation::{MutationReply, Prepared, SubmittedCommand},
+    values::{DateTime, Open},
 };
 use clap::Args;
 use registry::{

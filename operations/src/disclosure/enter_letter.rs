@@ -2,7 +2,9 @@
 
 use super::decide_requests::{parse_claims, seal_error};
 use crate::{
-    ApiError, Context, DateTime, Mutation, Open, Prepared, SubmittedCommand, operation::MutationReply,
+    ApiError, Context, Mutation,
+    operation::{MutationReply, Prepared, SubmittedCommand},
+    values::{DateTime, Open},
 };
 use clap::Args;
 use registry::{
@@ -22,7 +24,7 @@ use storage::View;
 #[serde(deny_unknown_fields)]
 pub struct EnterDisclosure {
     /// The domain
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub name: String,
     /// When the letter arrived. The deadline runs from then; for a date, from 00:00 UTC
     #[arg(long, value_name = "DATE")]

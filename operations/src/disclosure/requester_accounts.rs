@@ -1,7 +1,11 @@
 //! The accounts of authorities and others who request data often.
 
 use super::decide_requests::seal_error;
-use crate::{ApiError, Context, DateTime, Mutation, Open, Prepared, Query, Secret};
+use crate::{
+    ApiError, Context, Mutation, Query,
+    operation::Prepared,
+    values::{DateTime, Open, Secret},
+};
 use clap::Args;
 use registry::{
     Command, auth,

@@ -4,7 +4,7 @@ use super::{
     DoctorReport, FindingStatus,
     run::{last_doctor_report, run_checks, run_doctor},
 };
-use crate::{ApiError, Context, Mutation, Prepared};
+use crate::{ApiError, Context, Mutation, operation::Prepared};
 use clap::Args;
 use registry::{
     Command,

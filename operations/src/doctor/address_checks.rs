@@ -1,10 +1,10 @@
 //! Checks that each address of a service answers. A client may choose any of them.
 
 use super::{
-    AddressProbe, AddressProbes, DoctorCheck::Addresses, DoctorFinding, Observations, Probe, RemedyForm,
-    finding::comma_separated,
+    AddressProbe, AddressProbes, DoctorCheck::Addresses, DoctorFinding, FindingText, Observations, Probe,
+    RemedyForm, TextValue, finding::comma_separated,
 };
-use crate::{FindingText, TextValue, text};
+use crate::text;
 use std::{collections::BTreeSet, net::SocketAddr};
 
 pub(super) fn check(seen: &Observations) -> Vec<DoctorFinding> {

@@ -1,7 +1,7 @@
 //! Names the registrars that stay at the limit of their write budget.
 
 use super::{DoctorCheck, DoctorFinding, RemedyForm, finding::comma_separated};
-use crate::{ClusterLoad, text};
+use crate::{node_control::ClusterLoad, text};
 use registry::registrar;
 use storage::{StorageError, View};
 

@@ -3,13 +3,16 @@
 use super::{
     ClockObservation,
     DoctorCheck::{AuthorityKey, Clocks, Lag, Memory, Nodes, Settings, Upgrade},
-    DoctorFinding, EdgeFileSurplus, FindingStatus, NodeObservation, Observations,
+    DoctorFinding, EdgeFileSurplus, FindingStatus, FindingText, NodeObservation, Observations, TextValue,
     finding::{NEED_ALL_REPORTS, comma_separated, node_subject},
     node_problems,
 };
 use crate::{
-    AwaitedNode, ClusterStatus, FindingText, LAG_MAX, MemberState, MemberStatus, TextValue, UpgradeObstacle,
-    UpgradeStatus, as_sentence, text,
+    cluster::{
+        AwaitedNode, ClusterStatus, LAG_MAX, MemberState, MemberStatus, UpgradeObstacle, UpgradeStatus,
+        as_sentence,
+    },
+    text,
 };
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -3,10 +3,10 @@
 use super::{
     BackupObservation,
     DoctorCheck::{Backup, Escrow, Imports, Integrity, RecoveryKey},
-    DoctorFinding, FindingStatus, Observations, Probe, RemedyForm,
+    DoctorFinding, FindingStatus, FindingText, Observations, Probe, RemedyForm,
     finding::node_subject,
 };
-use crate::{FindingText, text};
+use crate::text;
 use config::command_hint::quote;
 use registry::{
     HOUR_MS, Timestamp,
@@ -297,7 +297,7 @@ fn share_location() -> FindingText {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::NodeObservation;
+    use crate::doctor::NodeObservation;
 
     #[test]
     fn backups_are_unconfigured_only_if_a_voter_says_so() {

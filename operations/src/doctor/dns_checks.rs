@@ -2,10 +2,13 @@
 
 use super::{
     DoctorCheck::{self, Delegation, Dnssec, Serials, Validation},
-    DoctorFinding, FindingStatus, Observations, ObservedDelegation, Probe, RemedyForm,
+    DoctorFinding, FindingStatus, FindingText, Observations, ObservedDelegation, Probe, RemedyForm,
     finding::comma_separated,
 };
-use crate::{FindingText, SecondaryView, ZoneSource, text};
+use crate::{
+    text,
+    zone::{SecondaryView, ZoneSource},
+};
 use registry::{
     DomainName, tld,
     zone::{

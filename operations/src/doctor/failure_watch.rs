@@ -107,9 +107,11 @@ impl FailureWatch {
 mod tests {
     use super::*;
     use crate::{
-        DateTime,
-        DoctorCheck::{Backup, Certificates, Nodes},
-        DoctorFinding, FindingAcceptance, TextValue,
+        doctor::{
+            DoctorCheck::{Backup, Certificates, Nodes},
+            DoctorFinding, FindingAcceptance, TextValue,
+        },
+        values::DateTime,
     };
     use registry::Timestamp;
 

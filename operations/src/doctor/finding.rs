@@ -1,6 +1,7 @@
 //! The list of checks, and what they find.
 
-use crate::{DateTime, FindingText, text};
+use super::FindingText;
+use crate::{text, values::DateTime};
 use registry::{DomainName, Timestamp};
 use ring::digest::{SHA256, digest};
 use schemars::JsonSchema;

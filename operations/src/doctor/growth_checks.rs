@@ -2,9 +2,9 @@
 
 use super::{
     DoctorCheck::{ClientCertificates, Poll, Retention},
-    DoctorFinding, RemedyForm,
+    DoctorFinding, FindingText, RemedyForm,
 };
-use crate::{FindingText, text};
+use crate::text;
 use registry::{
     RegistrarId, Timestamp,
     engine::tables::{CONTACT, HOST, JOURNAL},

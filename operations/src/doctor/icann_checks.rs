@@ -4,7 +4,7 @@ use super::{
     DoctorCheck::Icann, DoctorFinding, Observations, Probe, RemedyForm, dns_checks::unchecked,
     finding::comma_separated,
 };
-use crate::{NicDelegation, text};
+use crate::{text, tld::NicDelegation};
 use registry::{
     domain,
     registrar::{self, Registrar},

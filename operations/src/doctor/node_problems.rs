@@ -1,7 +1,10 @@
 //! Turns the problems of nodes that answer into findings.
 
 use super::{DoctorCheck::Nodes, DoctorFinding};
-use crate::{ClusterStatus, NodeProblem, text};
+use crate::{
+    cluster::{ClusterStatus, NodeProblem},
+    text,
+};
 use registry::cluster::node::NodeRole;
 
 pub(super) fn check(cluster: &ClusterStatus) -> Vec<DoctorFinding> {
@@ -65,7 +68,7 @@ fn finding(cluster: &ClusterStatus, problem: NodeProblem) -> DoctorFinding {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::FindingStatus;
+    use crate::doctor::FindingStatus;
 
     #[test]
     fn a_slow_disk_stays_the_same_warning_while_its_figure_changes() {

@@ -1,6 +1,7 @@
 //! What the nodes have seen outside the replicated state.
 
-use crate::{ChosenPrimaries, ClusterStatus, DataCheckSummary, FindingText, TextValue, text};
+use super::{FindingText, TextValue};
+use crate::{cluster::ClusterStatus, integrity::DataCheckSummary, text, zone::ChosenPrimaries};
 use registry::{DomainName, Timestamp, zone::SigningStatus};
 use serde::{Deserialize, Serialize};
 use std::{

@@ -1,7 +1,7 @@
 //! Checks that nobody else can get a name on which the registry depends.
 
-use super::{DoctorCheck::OwnNames, DoctorFinding, FindingStatus, Observations, RemedyForm};
-use crate::{FindingText, text};
+use super::{DoctorCheck::OwnNames, DoctorFinding, FindingStatus, FindingText, Observations, RemedyForm};
+use crate::text;
 use registry::{
     DomainName, domain, host, registrar,
     tld::{self, OPERATIONS_LABELS, Tld},

@@ -2,10 +2,10 @@
 
 use super::{
     DoctorCheck::Peers,
-    DoctorFinding, GeneratedPrimaries, Observations, Probe,
+    DoctorFinding, FindingText, GeneratedPrimaries, Observations, Probe, TextValue,
     finding::{comma_separated, node_subject},
 };
-use crate::{ClusterStatus, FindingText, TextValue, text};
+use crate::{cluster::ClusterStatus, text};
 use registry::zone;
 use std::collections::BTreeMap;
 use storage::{StorageError, View};

@@ -5,7 +5,10 @@ use super::{
     budget_checks, cluster_checks, data_checks, dns_checks, finding::NEED_ALL_REPORTS, growth_checks,
     icann_checks, own_names, peer_checks, service_checks, user_checks,
 };
-use crate::{ApiError, ClusterStatus, Context, DateTime, Query, Services, context::scan};
+use crate::{
+    ApiError, Context, Query, cluster::ClusterStatus, context::scan, shared_services::Services,
+    values::DateTime,
+};
 use registry::{
     Actor, Command, Freshness,
     audit::history::Author,

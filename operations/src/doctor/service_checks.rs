@@ -3,10 +3,10 @@
 use super::{
     AddressProbes,
     DoctorCheck::{self, CardPayments, Certificates, Mail, Ports, Rdap},
-    DoctorFinding, Observations, Probe,
+    DoctorFinding, FindingText, Observations, Probe, TextValue,
     finding::node_subject,
 };
-use crate::{ClusterStatus, FindingText, TextValue, text};
+use crate::{cluster::ClusterStatus, text};
 
 pub(super) fn check(cluster: &ClusterStatus, seen: &Observations) -> Vec<DoctorFinding> {
     [certificates(seen), edge_keys(seen), ports(cluster, seen), rdap(seen), mail(seen), card_payments(seen)]
@@ -155,7 +155,7 @@ fn add_mail() -> FindingText {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::NodeObservation;
+    use crate::doctor::NodeObservation;
 
     #[test]
     fn an_acceptance_outlasts_the_upgrade_of_the_reporting_node() {

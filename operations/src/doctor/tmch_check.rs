@@ -1,7 +1,7 @@
 //! Checks what launches need from the Trademark Clearinghouse.
 
-use super::{DoctorCheck::Tmch, DoctorFinding, FindingStatus};
-use crate::{FindingText, text};
+use super::{DoctorCheck::Tmch, DoctorFinding, FindingStatus, FindingText};
+use crate::text;
 use registry::{
     clearinghouse::{TmchDuty, TmchDutyKind, TmchDutyStatus, duties},
     view::state_time,

@@ -4,10 +4,10 @@ use super::{
     DoctorCheck::{
         Account, Administrators, Approval, Credentials, Login, PasswordOnly, ProgramKeys, Programs,
     },
-    DoctorFinding, Observations, RemedyForm, growth_checks, incident_checks,
+    DoctorFinding, Observations, RemedyForm, TextValue, growth_checks, incident_checks,
 };
 use crate::{
-    ApiError, TextValue,
+    ApiError,
     registrar::onboarding::{has_logged_in, has_password},
     text,
 };

@@ -2,7 +2,7 @@
 //! the other checks.
 
 use super::{DoctorCheck::Values, DoctorFinding};
-use crate::{Services, integrity::invalid_values, text};
+use crate::{integrity::invalid_values, shared_services::Services, text};
 use std::{fmt::Display, time::Duration};
 use storage::View;
 use tokio::{

@@ -1,12 +1,14 @@
 //! Registers a domain for a registrar.
 
 use super::{
+    ContactLink, DsRecord,
     input::{contact_links, fee_terms, parse_dnssec, parse_name_servers},
     panel_only_actions::hash_authinfo,
 };
 use crate::{
-    ApiError, ContactLink, Context, DateTime, DsRecord, Mutation, Prepared, Secret, SubmittedCommand,
-    operation::MutationReply,
+    ApiError, Context, Mutation,
+    operation::{MutationReply, Prepared, SubmittedCommand},
+    values::{DateTime, Secret},
 };
 use clap::Args;
 use registry::{
@@ -23,7 +25,7 @@ use serde::{Deserialize, Serialize};
 #[serde(deny_unknown_fields)]
 pub struct CreateDomain {
     /// The domain
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub name: String,
     /// The registrar that will sponsor it, by clID
     #[arg(long = "registrar", value_name = "CLID")]
@@ -43,7 +45,7 @@ pub struct CreateDomain {
     /// Name servers. In a TLD without host objects as NAME,ADDRESS,ADDRESS
     #[serde(default)]
     #[arg(long = "ns", value_name = "HOST")]
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub name_servers: Vec<String>,
     /// DS records; on the command line as in a zone file, in quotes: "12345 13 2 49FD…"
     #[serde(default)]

@@ -1,6 +1,6 @@
 //! Exempts domains from expiry, and lists them.
 
-use crate::{ApiError, Context, DateTime, Mutation, Prepared, Query, context::scan};
+use crate::{ApiError, Context, Mutation, Query, context::scan, operation::Prepared, values::DateTime};
 use clap::Args;
 use registry::{Command, domain, registrar};
 use schemars::JsonSchema;
@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 #[serde(deny_unknown_fields)]
 pub struct SetExpiryExemption {
     /// The domain
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub name: String,
     /// End the exemption instead
     #[serde(default)]

@@ -1,6 +1,6 @@
 //! The contacts, name servers and DS records in a request, and their conversion for the registry's commands.
 
-use crate::{ApiError, ParseFieldError};
+use crate::{ApiError, api_error::ParseFieldError};
 use registry::{
     DomainName,
     billing::PurchaseTerms,

@@ -1,6 +1,6 @@
 //! The stage of a domain's lifecycle, and its deadlines.
 
-use crate::{ApiError, DateTime};
+use crate::{ApiError, values::DateTime};
 use registry::{
     Actor, Command, DomainName, Outcome, Reply, Timestamp,
     domain::{Domain, DomainDelete, NameState, NextEvent},

@@ -1,6 +1,6 @@
 //! Lists and counts domains, page by page.
 
-use crate::{ApiError, Context, DateTime, Query, context::scan};
+use crate::{ApiError, Context, Query, context::scan, values::DateTime};
 use clap::Args;
 use registry::view::{self, ViewCache};
 use schemars::JsonSchema;
@@ -18,7 +18,7 @@ pub struct DomainCriteria {
     pub name: Option<String>,
     /// The TLD
     #[arg(long = "tld", value_name = "TLD")]
-    #[serde(default, deserialize_with = "crate::any_script::a_labels")]
+    #[serde(default, deserialize_with = "crate::values::any_script::a_labels")]
     pub zone: Option<String>,
     /// Of this registrar, by clID
     #[arg(long, value_name = "CLID")]
@@ -35,7 +35,7 @@ pub struct DomainCriteria {
     pub expires_before: Option<DateTime>,
     /// With this name server
     #[arg(long = "ns", value_name = "HOST")]
-    #[serde(default, deserialize_with = "crate::any_script::a_labels")]
+    #[serde(default, deserialize_with = "crate::values::any_script::a_labels")]
     pub name_server: Option<String>,
     /// With this contact in any role, by handle
     #[arg(long, value_name = "HANDLE")]

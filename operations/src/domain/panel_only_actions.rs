@@ -1,7 +1,9 @@
 //! Actions on a domain that the panel offers, mostly to registrars, and the API doesn't.
 
 use super::staff_actions::transfer_command;
-use crate::{ApiError, Context, Mutation, Prepared, Secret, auth::password_hasher::no_keys};
+use crate::{
+    ApiError, Context, Mutation, auth::password_hasher::no_keys, operation::Prepared, values::Secret,
+};
 use registry::{
     Command,
     domain::{DomainUpdate, TransferOp},

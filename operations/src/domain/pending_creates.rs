@@ -1,6 +1,8 @@
 //! Lists, approves and rejects creates in TLDs with `pending_create_days`.
 
-use crate::{ApiError, Context, DateTime, Effect, Mutation, Prepared, Query, context::scan};
+use crate::{
+    ApiError, Context, Mutation, Query, context::scan, dry_run::Effect, operation::Prepared, values::DateTime,
+};
 use clap::Args;
 use registry::{
     Command, DomainId, DomainName, Refusal, contact,
@@ -20,7 +22,7 @@ pub const PENDING_CREATES_LISTED_MAX: usize = 1000;
 pub struct ListPendingCreates {
     /// Only those of this TLD
     #[arg(long, value_name = "TLD")]
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub tld: Option<String>,
 }
 
@@ -80,7 +82,7 @@ impl Query for ListPendingCreates {
 #[serde(deny_unknown_fields)]
 pub struct ApproveCreate {
     /// The domain
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub name: String,
     /// The reason, kept in the journal and sent to the registrar
     #[serde(default)]
@@ -104,7 +106,7 @@ impl Mutation for ApproveCreate {
 #[serde(deny_unknown_fields)]
 pub struct RejectCreate {
     /// The domain
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub name: String,
     /// The reason, kept in the journal and sent to the registrar
     #[arg(long, value_name = "TEXT")]

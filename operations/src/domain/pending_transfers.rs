@@ -1,6 +1,6 @@
 //! Lists the transfers that wait for an answer.
 
-use crate::{ApiError, Context, DateTime, Query, billing::registrar_id, context::scan};
+use crate::{ApiError, Context, Query, billing::registrar_id, context::scan, values::DateTime};
 use clap::Args;
 use registry::{CommandField, domain::find_effective, registrar, view::paged_lists};
 use schemars::JsonSchema;

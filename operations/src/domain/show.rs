@@ -1,9 +1,10 @@
 //! Shows a domain to staff.
 
-use super::lifecycle_view::lifecycle_view;
+use super::{ContactLink, DsRecord, LifecycleView, NameStateView, lifecycle_view::lifecycle_view};
 use crate::{
-    ApiError, ContactLink, Context, DateTime, DsRecord, LifecycleView, NameStateView, Open, Query,
-    ReservationKind,
+    ApiError, Context, Query,
+    tld::ReservationKind,
+    values::{DateTime, Open},
 };
 use clap::Args;
 use registry::{
@@ -24,7 +25,7 @@ use storage::View;
 #[serde(deny_unknown_fields)]
 pub struct ShowDomain {
     /// The domain
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub name: String,
 }
 

@@ -2,12 +2,15 @@
 //! message.
 
 use super::{
+    ContactLink, DomainView, DsRecord, NameStateView,
     input::{contact_links, fee_terms, parse_dnssec, parse_name_servers},
     show::domain_view,
 };
 use crate::{
-    ApiError, ApiErrorKind, ContactLink, Context, DomainView, DsRecord, Mutation, NameStateView, Prepared,
-    SubmittedCommand, auth::password_hasher::no_keys, operation::MutationReply,
+    ApiError, Context, Mutation,
+    api_error::ApiErrorKind,
+    auth::password_hasher::no_keys,
+    operation::{MutationReply, Prepared, SubmittedCommand},
 };
 use clap::Args;
 use registry::{
@@ -26,7 +29,7 @@ use storage::View;
 #[command(group = clap::ArgGroup::new("change").required(true).multiple(true))]
 pub struct UpdateDomain {
     /// The domain
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub name: String,
     /// Statuses to set: serverHold, serverRenewProhibited and the like
     #[arg(long, value_name = "STATUS", group = "change")]
@@ -38,14 +41,14 @@ pub struct UpdateDomain {
     /// of the measure `update`.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[arg(skip)]
-    pub measure: Option<crate::StatusPreset>,
+    pub measure: Option<crate::domain::StatusPreset>,
     /// Name servers to add. In a TLD without host objects as NAME,ADDRESS,ADDRESS
     #[arg(long = "add-ns", value_name = "HOST", group = "change")]
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub add_name_servers: Vec<String>,
     /// Name servers to remove
     #[arg(long = "remove-ns", value_name = "HOST", group = "change")]
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub remove_name_servers: Vec<String>,
     /// DS records to add; on the command line in quotes: "12345 13 2 49FD…"
     #[arg(long, value_name = "RECORD", group = "change")]
@@ -99,7 +102,7 @@ impl Mutation for UpdateDomain {
 #[serde(deny_unknown_fields)]
 pub struct DeleteDomain {
     /// The domain
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub name: String,
     /// The reason, kept in the journal and sent to the registrar. For a dispute, begin with "URS NUMBER" or "UDRP
     /// NUMBER"
@@ -119,7 +122,7 @@ impl Mutation for DeleteDomain {
 #[serde(deny_unknown_fields)]
 pub struct RenewDomain {
     /// The domain
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub name: String,
     /// For how many years [default: 1]
     #[serde(default)]
@@ -155,7 +158,7 @@ impl RenewDomain {
 #[serde(deny_unknown_fields)]
 pub struct RestoreDomain {
     /// The domain
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub name: String,
     /// Waives the fee: the sponsor pays nothing.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -204,7 +207,7 @@ impl RestoreDomain {
 #[serde(deny_unknown_fields)]
 pub struct DecideTransfer {
     /// The domain
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub name: String,
     /// Transfer the domain to the registrar that requested it. Otherwise the transfer is rejected
     #[arg(long)]
@@ -231,7 +234,7 @@ pub(super) fn transfer_command(name: String, op: TransferOp, proof: AuthProof) -
 #[serde(deny_unknown_fields)]
 pub struct MoveDomain {
     /// The domain
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub name: String,
     /// The registrar that will sponsor it, by clID
     #[arg(long, value_name = "CLID")]
@@ -254,7 +257,7 @@ impl Mutation for MoveDomain {
 #[serde(deny_unknown_fields)]
 pub struct SetPriceClass {
     /// The domain
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub name: String,
     /// A class of the TLD's price list, such as standard
     #[arg(long = "to", value_name = "CLASS")]

@@ -1,6 +1,6 @@
 //! The state of a name, as the API has it.
 
-use crate::Open;
+use crate::values::Open;
 use registry::{
     DomainName,
     domain::{NameCondition, NameState, name_state},

@@ -1,6 +1,6 @@
 //! Reads a pasted list of domains with their authInfo. A code can look like a name, so errors have only a line's number.
 
-use crate::Secret;
+use crate::values::Secret;
 use registry::{DomainName, types::idn};
 use spreadsheet::{ColumnSpec, TableLayout, TableReader, TableSource, same_word};
 use std::collections::BTreeSet;

@@ -2,8 +2,9 @@
 
 use super::repeated_entries;
 use crate::{
-    ApiError, CurrencySwitch, DomainsAtRisk, KnownPayment,
-    registrar::{at_risk, currency_switch},
+    ApiError,
+    billing::KnownPayment,
+    registrar::{CurrencySwitch, DomainsAtRisk, at_risk, currency_switch},
     tld::{inner, release_warnings},
 };
 use ipnet::IpNet;

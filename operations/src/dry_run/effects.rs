@@ -1,11 +1,16 @@
-//! What a command does beyond the fields that its [`crate::Comparison`] has. Its author and its approver read this, in the
-//! panel and in the CLI.
+//! What a command does beyond the fields that its [`crate::comparison::Comparison`] has. Its author and its approver read
+//! this, in the panel and in the CLI.
 //!
 //! [`Effect`] has two renderers: `Display` for the API, and the panel's translated one. Both take each effect apart
 //! without `..`, so the compiler reports a detail that one of them doesn't show.
 
 use super::caveats::{self, Caveat};
-use crate::{ApiError, CaseEffect, Context, PolicyChange, context::scan, tld::policy::plan};
+use crate::{
+    ApiError, Context,
+    cases::CaseEffect,
+    context::scan,
+    tld::{PolicyChange, policy::plan},
+};
 use registry::{
     Command, Timestamp,
     auth::Permission,
@@ -50,7 +55,7 @@ pub enum Effect {
         name: String,
         is_exempt: bool,
     },
-    Billing(crate::BillingEffect),
+    Billing(crate::billing::BillingEffect),
     /// An account for disclosure requests is opened, or gets a new token.
     AdmitRequester {
         organisation: String,
@@ -105,7 +110,7 @@ pub enum Effect {
         id: u64,
         role: String,
     },
-    BulkJob(Box<crate::BulkReview>),
+    BulkJob(Box<crate::bulk::BulkReview>),
     /// Withheld removals are published. `source` is a clID, `staff` or `system`.
     ReleaseRemovals {
         source: String,
@@ -173,7 +178,7 @@ impl CommandDetails {
 }
 
 fn effects(context: &Context, view: &View, command: &Command) -> Result<Vec<Effect>, ApiError> {
-    let billing = crate::billing_effects(view, command)?;
+    let billing = crate::billing::billing_effects(view, command)?;
     if !billing.is_empty() {
         return Ok(billing.into_iter().map(Effect::Billing).collect());
     }
@@ -199,7 +204,10 @@ fn effects(context: &Context, view: &View, command: &Command) -> Result<Vec<Effe
         | Command::DomainCasesMerge(_)
         | Command::AttachmentErase(_)
         | Command::RegistryLockAct(_) => {
-            return Ok(crate::case_effects(context, view, command)?.into_iter().map(Effect::Case).collect());
+            return Ok(crate::cases::case_effects(context, view, command)?
+                .into_iter()
+                .map(Effect::Case)
+                .collect());
         }
         Command::RegistrarMoveAll(all) => Effect::MoveAllObjects { from: all.from, to: all.to },
         Command::RevokeAttestations(revoke) => Effect::RevokeAttestations { since: revoke.since },
@@ -237,7 +245,13 @@ fn effects(context: &Context, view: &View, command: &Command) -> Result<Vec<Effe
         Command::ImportBegin(begin) => Effect::BeginImport { tlds: begin.tlds, source: begin.source },
         Command::NodeRemove(remove) => Effect::RemoveNode { id: remove.id, role: remove.role.to_string() },
         Command::BulkStart(order) => {
-            let review = crate::BulkReview::new(context, view, &order, crate::BulkReview::ITEMS_DEFAULT, 0)?;
+            let review = crate::bulk::BulkReview::new(
+                context,
+                view,
+                &order,
+                crate::bulk::BulkReview::ITEMS_DEFAULT,
+                0,
+            )?;
             Effect::BulkJob(Box::new(review))
         }
         Command::ZoneDecide(decide) => return Ok(crate::zone::released_removals(view, &decide)?),
@@ -254,7 +268,7 @@ fn user_email(
     user: String,
     sealed: &registry::crypto::seal::Sealed,
 ) -> Effect {
-    let email = crate::readable_email(context, view, &user, sealed).unwrap_or_else(|| "…".into());
+    let email = crate::comparison::readable_email(context, view, &user, sealed).unwrap_or_else(|| "…".into());
     Effect::UserEmail { user, email }
 }
 
@@ -279,7 +293,7 @@ impl Display for Effect {
                 write!(f, "post {money} for {registrar} ({})", kind.as_str())
             }
             Effect::Case(effect) => effect.fmt(f),
-            Effect::Billing(crate::BillingEffect { label, value }) => {
+            Effect::Billing(crate::billing::BillingEffect { label, value }) => {
                 write!(f, "record {label}: {}", if value.is_empty() { "none" } else { value })
             }
             Effect::SetExpiryExemption { name, is_exempt: true } => {
@@ -345,18 +359,6 @@ fn write_case_decision(f: &mut Formatter<'_>, decision: CaseDecision, tld: Optio
     }
 }
 
-pub use finance::format_rate;
-
 fn join(items: impl Iterator<Item = impl Display>) -> String {
     items.map(|item| item.to_string()).collect::<Vec<_>>().join(", ")
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn formats_rates_without_trailing_zeros() {
-        assert_eq!([2100, 950, 1025, 0].map(format_rate), ["21 %", "9.5 %", "10.25 %", "0 %"]);
-    }
 }

@@ -15,8 +15,13 @@ pub use effects::*;
 pub use overrides::staff_caveats;
 
 use crate::{
-    ApiError, ApiErrorKind, Comparison, Context, ObjectChange, OperationKind, Services, can_await_approval,
+    ApiError, Context,
+    api_error::ApiErrorKind,
+    auth::can_await_approval,
+    comparison::{Comparison, ObjectChange},
     context::scan,
+    operation::OperationKind,
+    shared_services::Services,
 };
 use parking_lot::Mutex;
 use registry::{
@@ -221,7 +226,7 @@ async fn describe(context: &Context, view: View, command: Command, tried: TriedC
     // The verdict doesn't depend on whether the command can be described.
     let object = if is_about_person { String::new() } else { command.object() };
     let title = format!("run {} {object}", command.name());
-    report.warnings = crate::loss_warnings(&view, &preview.losses).unwrap_or_default();
+    report.warnings = crate::domain::loss_warnings(&view, &preview.losses).unwrap_or_default();
     let details = CommandDetails::new(context, view, command, preview.entries).await.unwrap_or_default();
     for effect in details.effects {
         report.effects.extend(effect.to_string().lines().map(str::to_owned));

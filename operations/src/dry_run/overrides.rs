@@ -1,7 +1,7 @@
 //! What staff override with a command, and what it costs. These are notices: none of them stops a command.
 
 use super::Caveat;
-use crate::{ApiError, Context, SubmittedCommand, context::scan};
+use crate::{ApiError, Context, context::scan, operation::SubmittedCommand};
 use registry::{
     Actor, Command, CommandFamily, Freshness, RegistrarId, SvTrid,
     audit::history::{CommandPreview, PreviewDraft},

@@ -1,6 +1,7 @@
 //! Finds money that staff are about to move a second time.
 
-use crate::{ApiError, ApiErrorKind, Caveat, KnownPayment};
+use super::Caveat;
+use crate::{ApiError, api_error::ApiErrorKind, billing::KnownPayment};
 use registry::{
     Command, Timestamp,
     auth::approval,

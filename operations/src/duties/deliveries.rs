@@ -1,7 +1,12 @@
 //! Lists what is due when, and what was delivered.
 
 use super::DestinationView;
-use crate::{ApiError, Context, DateTime, Open, Query, TmchDutyView, tld::show::find_tld};
+use crate::{
+    ApiError, Context, Query,
+    clearinghouse::TmchDutyView,
+    tld::show::find_tld,
+    values::{DateTime, Open},
+};
 use clap::{Args, ValueEnum};
 use data_encoding::HEXLOWER;
 use registry::{

@@ -2,8 +2,11 @@
 
 use super::{key_expiry::KeyExpiry, ssh_keys};
 use crate::{
-    ApiError, Context, DateTime, Mutation, Open, Prepared, Secret, auth::password_hasher::no_keys,
+    ApiError, Context, Mutation,
+    auth::password_hasher::no_keys,
+    operation::Prepared,
     tld::show::find_tld,
+    values::{DateTime, Open, Secret},
 };
 use clap::{Args, ValueEnum};
 use openpgp::{OpenPgpError, PublicKey, SecretKey};
@@ -159,7 +162,7 @@ fn ensure_given(values: &[(&str, bool)]) -> Result<(), ApiError> {
 #[serde(deny_unknown_fields)]
 pub struct SetSftpDestination {
     /// The TLD.
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub tld: String,
     /// Only for the weekly thin deposit (BRDA).
     #[serde(default)]
@@ -275,7 +278,7 @@ fn try_signer(armored: &Secret) -> Result<String, OpenPgpError> {
 #[serde(deny_unknown_fields)]
 pub struct SetIcannAccount {
     /// The TLD.
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub tld: String,
     /// The interface's base URL.
     pub url: Option<String>,
@@ -328,7 +331,7 @@ impl SetIcannAccount {
 #[serde(deny_unknown_fields)]
 pub struct SetTmdbAccount {
     /// The TLD.
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub tld: String,
     /// The database's base URL.
     pub url: Option<String>,
@@ -353,7 +356,7 @@ pub struct RemoveDestination {
     #[arg(value_enum)]
     pub kind: DestinationKind,
     /// The TLD
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub tld: String,
     /// The reason, kept in the journal
     #[arg(long, value_name = "TEXT")]

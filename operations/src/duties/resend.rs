@@ -1,7 +1,7 @@
 //! Sends a deposit or a report again.
 
 use super::DutyKind;
-use crate::{ApiError, Context, Mutation, Prepared, tld::show::find_tld};
+use crate::{ApiError, Context, Mutation, operation::Prepared, tld::show::find_tld};
 use clap::Args;
 use registry::{
     Command, Timestamp,
@@ -21,7 +21,7 @@ pub struct ResendDelivery {
     #[arg(value_enum)]
     pub kind: DutyKind,
     /// The TLD
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub tld: String,
     /// A date such as 2027-03-07, or a month such as 2027-03 [default: the latest]
     #[arg(long, value_name = "PERIOD")]
@@ -39,7 +39,7 @@ impl Mutation for ResendDelivery {
         let now = Timestamp(view.header().state_time);
         let period = match self.period.as_deref() {
             Some(text) if kind.is_monthly() => Month::parse(text).map(Month::start),
-            Some(text) => crate::parse_time(text).map(duties::midnight),
+            Some(text) => crate::values::parse_time(text).map(duties::midnight),
             None if kind.is_monthly() => Some(Month::of(Month::of(now).start().plus_ms(-1)).start()),
             None => Some(
                 duties::destination(&view, &tld, kind.channel())?.map_or(now, |it| kind.period_at(&it, now)),

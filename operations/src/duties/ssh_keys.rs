@@ -1,6 +1,6 @@
 //! SSH keys as users have them.
 
-use crate::{ApiError, Secret};
+use crate::{ApiError, values::Secret};
 use base64::{
     Engine,
     prelude::{BASE64_STANDARD, BASE64_STANDARD_NO_PAD},

@@ -1,10 +1,11 @@
 //! Lists hosts, page by page.
 
+use super::HostView;
 use crate::{
-    ApiError, Context, HostView, Query,
+    ApiError, Context, Query,
     context::scan,
     host::host_view,
-    object_lists::{page_size, sponsor},
+    values::object_lists::{page_size, sponsor},
 };
 use clap::Args;
 use registry::{CommandField, view::paged_lists};

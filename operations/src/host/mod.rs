@@ -7,8 +7,10 @@ mod list;
 pub use list::*;
 
 use crate::{
-    ApiError, ApiErrorKind, Context, DateTime, Mutation, Prepared, Query, SubmittedCommand,
-    operation::MutationReply,
+    ApiError, Context, Mutation, Query,
+    api_error::ApiErrorKind,
+    operation::{MutationReply, Prepared, SubmittedCommand},
+    values::DateTime,
 };
 use clap::Args;
 use registry::{
@@ -25,7 +27,7 @@ use storage::View;
 #[serde(deny_unknown_fields)]
 pub struct ShowHost {
     /// The host name
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub name: String,
 }
 
@@ -40,7 +42,7 @@ impl Query for ShowHost {
 #[serde(deny_unknown_fields)]
 pub struct CreateHost {
     /// The host name
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub name: String,
     /// The registrar that will sponsor it, by clID
     #[arg(long = "registrar", value_name = "CLID")]
@@ -69,7 +71,7 @@ impl Mutation for CreateHost {
 #[command(group = clap::ArgGroup::new("change").required(true).multiple(true))]
 pub struct UpdateHost {
     /// The host name
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub name: String,
     /// Statuses to set: serverUpdateProhibited or serverDeleteProhibited
     #[arg(long, value_name = "STATUS", group = "change")]
@@ -85,7 +87,7 @@ pub struct UpdateHost {
     pub remove_addresses: Vec<IpAddr>,
     /// Its new name; all domains that use it follow
     #[arg(long = "rename", value_name = "NAME", group = "change")]
-    #[serde(default, deserialize_with = "crate::any_script::a_labels")]
+    #[serde(default, deserialize_with = "crate::values::any_script::a_labels")]
     pub new_name: Option<String>,
     /// The reason, kept in the journal and sent to the registrar
     #[arg(long, value_name = "TEXT")]
@@ -109,7 +111,7 @@ impl Mutation for UpdateHost {
 #[serde(deny_unknown_fields)]
 pub struct DeleteHost {
     /// The host name
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub name: String,
     /// The reason, kept in the journal and sent to the registrar
     #[arg(long, value_name = "TEXT")]

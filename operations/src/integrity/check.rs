@@ -1,6 +1,9 @@
 //! Checks links, indexes, counters and deadlines against the rows, and repairs what needs no guess.
 
-use crate::{ApiError, ApiErrorKind, Context, DateTime, Mutation, Prepared, Query, Workflow};
+use crate::{
+    ApiError, Context, Mutation, Query, Workflow, api_error::ApiErrorKind, operation::Prepared,
+    values::DateTime,
+};
 use data_encoding::HEXLOWER;
 use registry::{
     Command,

@@ -2,7 +2,10 @@
 //! allocated, and a file can be uploaded again after an interruption.
 
 use super::{AllocateApplication, ApplicationView, auction_columns::contradiction};
-use crate::{ApiError, Context, FileDiagnostic, Mutation, Prepared, Query, context::scan, parse_units};
+use crate::{
+    ApiError, Context, Mutation, Query, billing::parse_units, context::scan, operation::Prepared,
+    tld::FileDiagnostic,
+};
 use registry::{
     Command, Outcome, Refusal,
     audit::history::PreviewDraft,

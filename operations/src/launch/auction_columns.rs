@@ -1,7 +1,7 @@
 //! Compares the columns of a list of applications, where they stayed in an auction's results, with the application.
 
 use super::{ApplicationView, AuctionWinner};
-use crate::{ApiError, parse_time, parse_units};
+use crate::{ApiError, billing::parse_units, values::parse_time};
 use registry::{
     Timestamp,
     launch::{Application, ApplicationStatus},

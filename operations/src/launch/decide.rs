@@ -1,6 +1,6 @@
 //! Allocates, rejects and withdraws applications.
 
-use crate::{ApiError, Context, Mutation, Prepared};
+use crate::{ApiError, Context, Mutation, operation::Prepared};
 use clap::Args;
 use registry::{
     Command,
@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 #[serde(deny_unknown_fields)]
 pub struct AllocateApplication {
     /// The domain
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub name: String,
     /// The ID of the application that gets it
     pub id: u64,
@@ -53,7 +53,7 @@ impl Mutation for AllocateApplication {
 #[serde(deny_unknown_fields)]
 pub struct RejectApplication {
     /// The domain
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub name: String,
     /// The ID of the application
     pub id: u64,

@@ -1,6 +1,11 @@
 //! Lists applications.
 
-use crate::{ApiError, Context, DateTime, Open, Query, context::scan, tld::show::find_tld};
+use crate::{
+    ApiError, Context, Query,
+    context::scan,
+    tld::show::find_tld,
+    values::{DateTime, Open},
+};
 use clap::{Args, ValueEnum};
 use registry::{
     contact,
@@ -20,11 +25,11 @@ const SCANNED_MAX: usize = 2000;
 pub struct ListApplications {
     /// Only those of this TLD
     #[arg(long, value_name = "TLD")]
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub tld: Option<String>,
     /// Only those for this domain
     #[arg(long, value_name = "NAME")]
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub name: Option<String>,
     /// Only those with this status
     #[arg(long)]

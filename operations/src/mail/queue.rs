@@ -1,6 +1,6 @@
 //! Shows the mail that waits to be sent, and retries it.
 
-use crate::{ApiError, Context, DateTime, Mutation, Prepared, Query, context::scan};
+use crate::{ApiError, Context, Mutation, Query, context::scan, operation::Prepared, values::DateTime};
 use registry::{
     Command,
     mail::outbox::{self, MailQueueAction},

@@ -1,6 +1,6 @@
 //! Sends a test mail.
 
-use crate::{ApiError, ApiErrorKind, Context, Workflow};
+use crate::{ApiError, Context, Workflow, api_error::ApiErrorKind};
 use clap::Args;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

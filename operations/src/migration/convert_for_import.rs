@@ -1,6 +1,7 @@
 //! Converts the objects of a file for the registry: names parsed, personal data sealed, authInfo hashed.
 
-use crate::{ApiError, ImportOrigin, SendImportBatch, auth::password_hasher::no_keys};
+use super::{ImportOrigin, SendImportBatch};
+use crate::{ApiError, auth::password_hasher::no_keys};
 use base64::{Engine, prelude::BASE64_STANDARD};
 use escrow::{
     AddressRecord, ContactRecord, DomainRecord, HostRecord, ObjectRecord, PhoneRecord, RecordMeta,

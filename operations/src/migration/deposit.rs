@@ -1,7 +1,7 @@
 //! A TLD as an escrow deposit: what its header says, and which objects it has.
 
 use super::convert_for_export::Exporter;
-use crate::{ApiError, ApiErrorKind, tld::show::find_tld};
+use crate::{ApiError, api_error::ApiErrorKind, tld::show::find_tld};
 use escrow::{
     DepositHeader, DomainRecord, HostAttrRecord, IdnTableRecord, ObjectRecord, RecordKind, RecordMeta,
     RecordTime, RecordWriter, RegistrarRecord, SourceError,

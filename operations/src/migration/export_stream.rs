@@ -2,7 +2,11 @@
 
 use super::{DepositScope, convert_for_export, deposit_header, export_omissions, import_batches::find_tlds};
 use crate::{
-    ApiError, ApiErrorKind, Chunks, Context, DateTime, Prepared, Stream, auth::password_hasher::no_keys,
+    ApiError, Context, Stream,
+    api_error::ApiErrorKind,
+    auth::password_hasher::no_keys,
+    operation::{Chunks, Prepared},
+    values::DateTime,
 };
 use bytes::Bytes;
 use escrow::DepositHeader;
@@ -23,7 +27,7 @@ const CHUNK_BYTES: usize = 64 << 10;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ExportRegistry {
     /// The TLDs. An empty list means all.
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub zones: Vec<String>,
     /// Whether to include contacts. Without them, the export has no personal data.
     pub contacts: bool,

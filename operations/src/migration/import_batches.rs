@@ -2,8 +2,12 @@
 
 use super::{convert_for_import::Importer, import_steps::ImportStepView};
 use crate::{
-    ApiError, ApiErrorKind, Context, DateTime, Mutation, Prepared, Query, Receipt, SubmittedCommand,
-    Workflow, context::scan, operation::MutationReply, tld::show::find_tld,
+    ApiError, Context, Mutation, Query, Workflow,
+    api_error::ApiErrorKind,
+    context::scan,
+    operation::{MutationReply, Prepared, Receipt, SubmittedCommand},
+    tld::show::find_tld,
+    values::DateTime,
 };
 use clap::Args;
 use escrow::{ObjectRecord, RecordMeta, RecordTime};
@@ -31,7 +35,7 @@ const TURN_POLL_INTERVAL: Duration = Duration::from_millis(10);
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct BeginImport {
     /// The TLDs that are imported.
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub zones: Vec<String>,
     /// SHA-256 of the files, as hex.
     pub source: String,

@@ -22,7 +22,7 @@ const NAMED_MAX: usize = 20;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DryRunImport {
     /// The TLDs that are imported.
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub zones: Vec<String>,
     /// The objects from the old registry.
     pub objects: Vec<ObjectRecord>,

@@ -1,6 +1,10 @@
 //! The record of an import's steps.
 
-use crate::{ApiError, Context, DateTime, Mutation, Open, Prepared};
+use crate::{
+    ApiError, Context, Mutation,
+    operation::Prepared,
+    values::{DateTime, Open},
+};
 use registry::{
     Command,
     import::{ImportMark, ImportStep, StepRecord, StepResult},

@@ -1,11 +1,8 @@
 //! What the registry would assume, change or do at once when it imports an object. The texts have no names or dates in
 //! them, so that a client can count objects by text.
 
-use crate::{
-    ApiError,
-    ImportEffect::{self, Assumed, Changed, Deleted, Ignored, Kept, Purged, Renewed},
-    tld::policy::diff::pluralize,
-};
+use super::ImportEffect::{self, Assumed, Changed, Deleted, Ignored, Kept, Purged, Renewed};
+use crate::{ApiError, tld::policy::diff::pluralize};
 use registry::{
     CommandField, DomainName, RuleError, Timestamp,
     billing::{self, Money, Order},

@@ -5,9 +5,11 @@ use super::{
     find_records::{Findings, Subject},
 };
 use crate::{
-    ApiError, Chunks, Context, DateTime, Mutation, Prepared, Stream, Workflow,
+    ApiError, Context, Mutation, Stream, Workflow,
     context::scan,
+    operation::{Chunks, Prepared},
     progress_stream::{RowCounter, stream_progress},
+    values::DateTime,
 };
 use clap::Args;
 use registry::{Command, EmailAddress, auth::Permission, privacy::data_subject::SubjectAccess};

@@ -1,7 +1,7 @@
 //! Finds a person's records. No index has personal data in clear, so this opens every sealed record.
 
 use super::{PersonalField, SubjectRecord, contact_fields, field};
-use crate::{ApiError, Context, DateTime, progress_stream::RowCounter};
+use crate::{ApiError, Context, progress_stream::RowCounter, values::DateTime};
 use registry::{
     ContactId, ObjectKind, Timestamp,
     audit::history,

@@ -1,7 +1,7 @@
 //! Who held a domain on a day.
 
 use super::{PersonalField, contact_fields};
-use crate::{ApiError, Context, DateTime, Prepared, Workflow, context::scan};
+use crate::{ApiError, Context, Workflow, context::scan, operation::Prepared, values::DateTime};
 use clap::Args;
 use registry::{
     Command, CommandField, Timestamp, contact,

@@ -1,6 +1,6 @@
 //! The domains that a registrar's customers could lose while it is suspended, or after a move to another one.
 
-use crate::{ApiError, Caveat, DateTime};
+use crate::{ApiError, dry_run::Caveat, values::DateTime};
 use registry::{
     DomainName, RuleError,
     billing::account_in,

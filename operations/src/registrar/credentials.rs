@@ -1,6 +1,11 @@
 //! All that lets somebody act as a registrar, and who made it.
 
-use crate::{ApiError, Context, DateTime, Mutation, Open, Prepared, Query, context::scan};
+use crate::{
+    ApiError, Context, Mutation, Query,
+    context::scan,
+    operation::Prepared,
+    values::{DateTime, Open},
+};
 use clap::Args;
 use registry::{
     Command, CommandField, Refusal,

@@ -1,6 +1,6 @@
 //! Warns of the commands that change the currency in which a registrar pays. `tld plan` warns of a policy that does.
 
-use crate::Caveat;
+use crate::dry_run::Caveat;
 use registry::{
     Command, DomainName,
     auth::{approval, sign_in::OnboardedRegistrar},

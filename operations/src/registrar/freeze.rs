@@ -1,8 +1,11 @@
 //! Freezes a registrar, and lifts the freeze.
 
+use super::{DomainsAtRisk, ExpiringDomain};
 use crate::{
-    ApiError, Context, DomainsAtRisk, ExpiringDomain, Mutation, Prepared, Secret, SubmittedCommand,
-    context::scan, operation::MutationReply,
+    ApiError, Context, Mutation,
+    context::scan,
+    operation::{MutationReply, Prepared, SubmittedCommand},
+    values::Secret,
 };
 use clap::Args;
 use registry::{

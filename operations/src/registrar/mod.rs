@@ -18,11 +18,11 @@ pub use write_budget::WriteBudgetView;
 pub(crate) use write_budget::requested_budget;
 
 use crate::{
-    ApiError, CertificateView, Context, DateTime, Mutation, Prepared, Query, Secret, SubmittedCommand,
+    ApiError, Context, Mutation, Query,
     context::scan,
-    operation::MutationReply,
+    operation::{MutationReply, Prepared, SubmittedCommand},
     values::{
-        any_script,
+        CertificateView, DateTime, Secret, any_script,
         certificate::{certificate_view, parse_certificate, parse_fingerprint},
         network::parse_networks,
     },

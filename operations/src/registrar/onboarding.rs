@@ -2,8 +2,12 @@
 
 use super::first_networks;
 use crate::{
-    ApiError, Context, InviteUser, Mutation, Observations, Prepared, Secret, SetAccount,
-    values::{certificate::parse_certificate, network::parse_networks},
+    ApiError, Context, Mutation,
+    auth::InviteUser,
+    billing::SetAccount,
+    doctor::Observations,
+    operation::Prepared,
+    values::{Secret, certificate::parse_certificate, network::parse_networks},
 };
 use clap::Args;
 use registry::{

@@ -1,9 +1,12 @@
 //! Monthly figures, and ICANN's two monthly reports: preview, the figures that staff enter, exemptions, sending.
 
 use crate::{
-    ApiError, ApiErrorKind, Context, DateTime, Mutation, Open, Prepared, Query, Workflow,
+    ApiError, Context, Mutation, Query, Workflow,
+    api_error::ApiErrorKind,
     billing::{parse_month, registrar_id},
     context::scan,
+    operation::Prepared,
+    values::{DateTime, Open},
 };
 use clap::Args;
 use registry::{
@@ -83,7 +86,7 @@ impl Query for ShowFigures {
 #[serde(deny_unknown_fields)]
 pub struct ShowMonthlyReports {
     /// The TLD
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub tld: String,
     /// The month, as 2027-03
     pub month: String,
@@ -211,7 +214,7 @@ impl Query for ShowMonthlyReports {
 #[serde(deny_unknown_fields)]
 pub struct SendMonthlyReports {
     /// The TLD
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub tld: String,
     /// The month, as 2027-03
     pub month: String,
@@ -270,7 +273,7 @@ async fn set_figures(
 #[serde(deny_unknown_fields)]
 pub struct SetDnsFigures {
     /// The TLD
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub tld: String,
     /// The month, as 2027-03
     pub month: String,
@@ -325,7 +328,7 @@ impl Mutation for SetDnsFigures {
 #[serde(deny_unknown_fields)]
 pub struct SetDisputes {
     /// The TLD
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub tld: String,
     /// The month, as 2027-03
     pub month: String,
@@ -363,7 +366,7 @@ impl Mutation for SetDisputes {
 #[serde(deny_unknown_fields)]
 pub struct DecideExemption {
     /// The TLD
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub tld: String,
     /// The month in which the domains were deleted, as 2027-03
     pub month: String,

@@ -1,7 +1,11 @@
 //! The export of tax, from which an accountant files the VAT return. The panel, the CLI and the SQLite report have the
 //! same rows and columns.
 
-use crate::{ApiError, Context, Open, Query, TaxPeriod, context::scan};
+use crate::{
+    ApiError, Context, Query,
+    context::scan,
+    values::{Open, TaxPeriod},
+};
 use clap::Args;
 use registry::{
     billing::{self, Currency, DocumentKind, InvoiceNumber, Money, TaxRow, TaxTreatment},

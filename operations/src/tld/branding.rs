@@ -1,6 +1,6 @@
 //! The registry's name, colour and logo.
 
-use crate::{ApiError, Context, Prepared, Query, Workflow};
+use crate::{ApiError, Context, Query, Workflow, operation::Prepared};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use clap::Args;
 use registry::{

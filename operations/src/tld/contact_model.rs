@@ -1,6 +1,6 @@
 //! The data model of a TLD in requests and replies.
 
-use crate::ParseFieldError;
+use crate::api_error::ParseFieldError;
 use registry::tld;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

@@ -1,9 +1,12 @@
 //! Creates a TLD.
 
-use super::ContactModel;
+use super::{ContactModel, PolicyExample};
 use crate::{
-    ApiError, ContactType, Context, Mutation, PolicyExample, Prepared, Receipt, Workflow, context::scan,
+    ApiError, Context, Mutation, Workflow,
+    context::scan,
+    domain::ContactType,
     migration::import_dry_run::adoption_hint,
+    operation::{Prepared, Receipt},
 };
 use registry::{
     Command, Refusal,
@@ -17,7 +20,7 @@ use serde::{Deserialize, Serialize};
 #[serde(deny_unknown_fields)]
 pub struct CreateTld {
     /// The TLD.
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub name: String,
     /// Whether its domains have contacts.
     pub model: ContactModel,

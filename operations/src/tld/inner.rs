@@ -1,7 +1,7 @@
 //! A TLD inside another one, such as `co.example`, has its own policy, lists and pause. Staff think of both as one, so
 //! each action on a TLD names the inner ones that it leaves out.
 
-use crate::Caveat;
+use crate::dry_run::Caveat;
 use registry::{
     Command, DomainName, duties,
     tld::{self, ReservationType, Tld},

@@ -1,6 +1,6 @@
 //! Pauses a TLD's harmful deadlines.
 
-use crate::{ApiError, Context, DateTime, Mutation, Prepared};
+use crate::{ApiError, Context, Mutation, operation::Prepared, values::DateTime};
 use clap::Args;
 use registry::{Command, DomainName, tld};
 use schemars::JsonSchema;
@@ -13,7 +13,7 @@ use std::collections::BTreeSet;
 pub struct PauseTld {
     /// The TLD
     #[arg(value_name = "TLD")]
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub name: String,
     /// The end of the pause, at most 30 days from now
     #[arg(long, value_name = "TIME")]

@@ -5,7 +5,7 @@ use super::{
     policy::{needs_staging, set_command},
     show::find_tld,
 };
-use crate::{ApiError, Context, Mutation, Prepared, context::scan};
+use crate::{ApiError, Context, Mutation, context::scan, operation::Prepared};
 use registry::{
     Command, Refusal,
     tld::{self, ListEntry, NewPolicy, PolicyApply},

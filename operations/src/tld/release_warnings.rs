@@ -1,6 +1,6 @@
 //! What released names lack: their drop fee, or what their 90 days of claims need.
 
-use crate::Caveat;
+use crate::dry_run::Caveat;
 use registry::{
     Command, DomainName, Timestamp,
     clearinghouse::{

@@ -1,7 +1,9 @@
 //! The settings for verification, mail, disclosure and retention that hold in all TLDs.
 
 use crate::{
-    ApiError, Context, Mutation, Prepared, Query, Workflow, WriteBudgetView, registrar::requested_budget,
+    ApiError, Context, Mutation, Query, Workflow,
+    operation::Prepared,
+    registrar::{WriteBudgetView, requested_budget},
 };
 use clap::Args;
 use registry::{

@@ -1,7 +1,10 @@
 //! The labels of a TLD that are reserved or blocked.
 
 use super::{inner, release_warnings, show::find_tld};
-use crate::{ApiError, ApiErrorKind, Context, DateTime, Mutation, Prepared, Query, Workflow, context::scan};
+use crate::{
+    ApiError, Context, Mutation, Query, Workflow, api_error::ApiErrorKind, context::scan,
+    operation::Prepared, values::DateTime,
+};
 use futures_util::{StreamExt, stream};
 use registry::{
     Command, Refusal, Reply,
@@ -54,12 +57,12 @@ impl From<ReservationKind> for tld::ReservationType {
 #[serde(deny_unknown_fields)]
 pub struct ReserveLabels {
     /// The TLD.
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub name: String,
     /// Who can still register the labels.
     pub kind: ReservationKind,
     /// The labels, without the TLD; at most 1000.
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub labels: Vec<String>,
     /// A note for staff. Without one, each label keeps the note that it has.
     #[serde(default)]
@@ -92,12 +95,12 @@ impl Workflow for ReserveLabels {
 #[serde(deny_unknown_fields)]
 pub struct ReleaseLabels {
     /// The TLD.
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub name: String,
     /// The kind of reservation to remove.
     pub kind: ReservationKind,
     /// The labels, without the TLD; at most 1000.
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub labels: Vec<String>,
 }
 
@@ -274,7 +277,7 @@ pub struct RejectedLabel {
 #[serde(deny_unknown_fields)]
 pub struct ListLabels {
     /// The TLD.
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub name: String,
     /// The last label of the previous page.
     #[serde(default)]

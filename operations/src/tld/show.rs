@@ -1,7 +1,12 @@
 //! Lists and shows TLDs.
 
 use super::ContactModel;
-use crate::{ApiError, ContactType, Context, DateTime, Open, Query, context::scan};
+use crate::{
+    ApiError, Context, Query,
+    context::scan,
+    domain::ContactType,
+    values::{DateTime, Open},
+};
 use clap::Args;
 use registry::{
     CommandField, DomainName, Refusal,
@@ -31,7 +36,7 @@ impl Query for ListTlds {
 pub struct ShowTld {
     /// The TLD
     #[arg(value_name = "TLD")]
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub name: String,
 }
 

@@ -1,6 +1,7 @@
 //! Parses and formats the client certificates that operators enter.
 
-use crate::{ApiError, DateTime, NodeControl, domain::input::decode_hex};
+use super::DateTime;
+use crate::{ApiError, NodeControl, domain::input::decode_hex};
 use config::{ClientCertificate, PeerIdentity};
 use registry::{Timestamp, registrar::AcceptedCertificate};
 use schemars::JsonSchema;

@@ -1,6 +1,6 @@
 //! Instants in requests and responses.
 
-use crate::ParseFieldError;
+use crate::api_error::ParseFieldError;
 use registry::{DAY_MS, Timestamp};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Serialize};

@@ -3,11 +3,10 @@
 mod payload;
 mod target;
 
-pub use config::WebhooksConfig;
 pub use payload::{EventData, EventPayload, signature_header};
 pub use target::{WebhookTarget, WebhookUrlError};
 
-use crate::{ApiError, Services};
+use crate::{ApiError, shared_services::Services};
 use data_encoding::BASE64;
 use registry::{
     crypto::document::{self, Document},

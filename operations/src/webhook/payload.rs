@@ -1,6 +1,6 @@
 //! The body of a delivery and its signature, by Standard Webhooks 1.0.0.
 
-use crate::DateTime;
+use crate::values::DateTime;
 use data_encoding::BASE64;
 use registry::webhook::{
     SigningSecret,

@@ -1,7 +1,10 @@
 //! Delegation checks and DS automation: their results, a check on demand, and a registrar's opt-out.
 
 use super::{DnsProblem, parse_zone};
-use crate::{ApiError, ApiErrorKind, Context, DateTime, Mutation, Prepared, Query, Workflow};
+use crate::{
+    ApiError, Context, Mutation, Query, Workflow, api_error::ApiErrorKind, operation::Prepared,
+    values::DateTime,
+};
 use clap::{ArgAction, Args};
 use registry::{
     Command, CommandField, Refusal, Timestamp, domain, registrar,
@@ -41,7 +44,7 @@ pub enum DelegationCheckError {
     #[error("delegation checks are not set up: cluster.toml has no resolver in [dns_checks]")]
     NoResolver,
     #[error("the check could not be completed: {0}")]
-    Failed(crate::ControlError),
+    Failed(crate::node_control::ControlError),
 }
 
 impl Workflow for CheckDelegation {

@@ -2,7 +2,10 @@
 
 use super::provider_servers::{ProviderServer, parse_servers};
 use crate::{
-    ApiError, Context, DateTime, Mutation, Prepared, Query, Secret, Workflow, auth::password_hasher::no_keys,
+    ApiError, Context, Mutation, Query, Workflow,
+    auth::password_hasher::no_keys,
+    operation::Prepared,
+    values::{DateTime, Secret},
 };
 use base64::{Engine, prelude::BASE64_STANDARD};
 use clap::Args;

@@ -1,6 +1,6 @@
 //! Exports a published zone as a zone file.
 
-use crate::{ApiError, ApiErrorKind, Chunks, Context, Stream, tld::show::find_tld};
+use crate::{ApiError, Context, Stream, api_error::ApiErrorKind, operation::Chunks, tld::show::find_tld};
 use bytes::Bytes;
 use clap::Args;
 use registry::zone;
@@ -17,7 +17,7 @@ const BUFFERED_CHUNKS: usize = 4;
 #[serde(deny_unknown_fields)]
 pub struct ExportZone {
     /// The name of the zone
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub zone: String,
 }
 

@@ -1,6 +1,6 @@
 //! Finds the name servers that ignore a zone because their serial is higher (RFC 1982).
 
-use crate::SecondaryView;
+use super::SecondaryView;
 use registry::zone::soa_serial::is_later;
 use words::words;
 

@@ -1,6 +1,6 @@
 //! The state of a signed zone in `zone status`.
 
-use crate::{DateTime, Open};
+use crate::values::{DateTime, Open};
 use registry::{
     types::dnssec::Ds,
     zone::{KeyRole, NextStep, NextStepKind, ProblemKind, SigningStage, SigningStatus, ZoneKey},

@@ -4,7 +4,7 @@ use super::{
     signing_view::{SigningView, signing_view},
     withheld_removals::{WithheldRemovalsView, describe_withheld, withheld_views},
 };
-use crate::{ApiError, Context, DateTime, Query, context::scan};
+use crate::{ApiError, Context, Query, context::scan, values::DateTime};
 use registry::{
     DomainName,
     zone::{self, ProblemKind, PublicationHold, PublishedZone, SigningProblem, SigningStatus},

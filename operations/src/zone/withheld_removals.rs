@@ -2,7 +2,8 @@
 
 use super::parse_zone;
 use crate::{
-    ApiError, Context, Effect, Mutation, NameStateView, Prepared, Query, context::scan, tld::show::find_tld,
+    ApiError, Context, Mutation, Query, context::scan, domain::NameStateView, dry_run::Effect,
+    operation::Prepared, tld::show::find_tld,
 };
 use clap::Args;
 use registry::{
@@ -23,7 +24,7 @@ pub const WITHHELD_LISTED_MAX: usize = 1000;
 #[serde(deny_unknown_fields)]
 pub struct ListWithheldNames {
     /// The zone
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub zone: String,
     /// The last name of the previous reply.
     #[arg(skip)]
@@ -104,7 +105,7 @@ pub(super) fn describe_withheld(all: &[WithheldRemovalsView], is_frozen: bool) -
 #[serde(deny_unknown_fields)]
 pub struct ReleaseRemovals {
     /// The name of the zone.
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub zone: String,
     /// A registrar's clID, `staff` or `system`. If a registrar has one of these two words as its clID, write `registrar:`
     /// before that.

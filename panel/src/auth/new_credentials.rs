@@ -10,7 +10,7 @@ use crate::{
     request_context::RequestContext,
     server::percent_encode,
 };
-use operations::Secret;
+use operations::values::Secret;
 use registry::{
     auth::{
         self, TOTP_SECRET_LEN, TotpSecret,

@@ -6,7 +6,7 @@ use crate::{
     request_context::RequestContext,
     routes::{Method, Route},
 };
-use operations::RequestLog;
+use operations::audit::RequestLog;
 use registry::{
     auth::{self, User},
     registrar,

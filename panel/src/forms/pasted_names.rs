@@ -6,7 +6,7 @@ use crate::{
     refusal_messages::to_sentence,
     request_context::RequestContext,
 };
-use operations::{ListKind, NameList, NameListError};
+use operations::values::{ListKind, NameList, NameListError};
 use spreadsheet::TableNotice;
 
 const NOTICES_MAX: usize = 20;

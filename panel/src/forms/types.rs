@@ -176,15 +176,15 @@ impl<T: FieldType> FieldType for Edited<T> {
 pub enum Time {}
 
 impl FieldType for Time {
-    type Value = operations::DateTime;
+    type Value = operations::values::DateTime;
 
     fn widget(field: FieldBuilder<'_>) -> FieldBuilder<'_> {
         field.input("datetime-local").required()
     }
 
-    fn parse(form: &Params, name: &str) -> Parsed<operations::DateTime> {
+    fn parse(form: &Params, name: &str) -> Parsed<operations::values::DateTime> {
         let at = Texts::current().parse_time(form.get(name));
-        at.map(operations::DateTime).ok_or(Invalid("maintenance-time-invalid"))
+        at.map(operations::values::DateTime).ok_or(Invalid("maintenance-time-invalid"))
     }
 }
 

@@ -89,7 +89,7 @@ async fn send(panel: &Arc<PanelContext>, user: User) -> Result<(), PageError> {
         is_public: false,
         bearer: None,
         authenticator_cookie: String::new(),
-        log: operations::RequestLog::new(Client::anonymous(Interface::Panel, None), "daily mail"),
+        log: operations::audit::RequestLog::new(Client::anonymous(Interface::Panel, None), "daily mail"),
     };
 
     let lines: Vec<String> =

@@ -9,7 +9,7 @@ use crate::{
     routes,
     row_limit::RowLimit,
 };
-use operations::TmchDutyView;
+use operations::clearinghouse::TmchDutyView;
 use registry::{
     auth::Permission,
     clearinghouse::{

@@ -14,7 +14,10 @@ use crate::{
     review::preview::{self, Dialog},
     routes,
 };
-use operations::{DestinationView, DutyView, ListDuties, Query, ResendDelivery};
+use operations::{
+    Query,
+    duties::{DestinationView, DutyView, ListDuties, ResendDelivery},
+};
 use registry::{
     auth::Permission,
     duties::{self, DutyStatus},
@@ -214,7 +217,7 @@ fn details(ctx: &RequestContext, duty: &DutyView) -> Page {
             Column::number(ctx.t("duty-bytes")),
             Column::new("SHA-256".into()).secondary(),
         ];
-        let row = |file: &operations::DepositFileView| -> Vec<Cell> {
+        let row = |file: &operations::duties::DepositFileView| -> Vec<Cell> {
             vec![
                 file.name.clone().into(),
                 file.bytes.to_string().into(),

@@ -19,7 +19,10 @@ use crate::{
     review::preview::{self, Dialog, ReasonForm},
     server::percent_encode,
 };
-use operations::{CreateHost, DeleteHost, Mutation, UpdateHost};
+use operations::{
+    Mutation,
+    host::{CreateHost, DeleteHost, UpdateHost},
+};
 use registry::{
     DomainName, HostId, ObjectKind, Refusal,
     host::{Host, info},

@@ -10,7 +10,11 @@ use crate::{
     request_context::RequestContext,
     review::preview,
 };
-use operations::{ChecklistView, OfferDomain, Prepared, Query, ShowChecklists};
+use operations::{
+    Query,
+    operation::Prepared,
+    sandbox::{ChecklistView, OfferDomain, ShowChecklists},
+};
 use registry::{
     Command, DomainName, RegistrarId,
     auth::Permission,

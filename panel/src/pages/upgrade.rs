@@ -6,7 +6,7 @@ use crate::{
     pages::help,
     request_context::RequestContext,
 };
-use operations::FormerDefault;
+use operations::cluster::FormerDefault;
 use registry::{
     auth::Permission,
     cluster::upgrade::{self, UpgradeNote},

@@ -24,7 +24,7 @@ use crate::{
     request_context::RequestContext,
 };
 use futures_util::future::join_all;
-use operations::{CommandDetails, unique_approval_request};
+use operations::{auth::unique_approval_request, dry_run::CommandDetails};
 use registry::{
     Command, CommandKind, Freshness, NameBinding, ObjectKind, Outcome, RecordVersion, Reply as RegistryReply,
     SvTrid, Timestamp,

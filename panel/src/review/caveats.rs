@@ -13,7 +13,7 @@ use crate::{
     refusal_messages::refusal_message,
     request_context::RequestContext,
 };
-use operations::{Caveat, ShortNotice};
+use operations::dry_run::{Caveat, ShortNotice};
 use registry::{
     DomainName, Timestamp, audit::history::CommandPreview, auth::overrides::Override, billing::Currency,
 };
@@ -23,7 +23,7 @@ pub(super) fn of_staff<'p>(
     ctx: &RequestContext,
     previews: impl IntoIterator<Item = (String, &'p CommandPreview)>,
 ) -> Result<Vec<Block>, PageError> {
-    let caveats = operations::staff_caveats(&ctx.operation_context()?, &ctx.view, previews)?;
+    let caveats = operations::dry_run::staff_caveats(&ctx.operation_context()?, &ctx.view, previews)?;
     Ok(caveats.iter().flat_map(|caveat| blocks(ctx, caveat)).collect())
 }
 

@@ -13,7 +13,7 @@ use registry::{
 
 /// `object` stands for the command's object. `None`: [`by_kind`] says it all.
 pub fn of(ctx: &RequestContext, command: &Command, object: &str) -> Option<String> {
-    text(ctx, &operations::command_title::of(&ctx.view, command, ctx.is_staff())?, object)
+    text(ctx, &operations::auth::command_title::of(&ctx.view, command, ctx.is_staff())?, object)
 }
 
 /// `None`: a newer release has stored a text that this one lacks.

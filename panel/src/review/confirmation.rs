@@ -17,7 +17,7 @@ use crate::{
     refusal_messages,
     request_context::RequestContext,
 };
-use operations::unique_approval_request;
+use operations::auth::unique_approval_request;
 use registry::{
     Command, CommandKind, Freshness, MINUTE_MS, NameBinding, Outcome, RecordVersion, Refusal,
     Reply as RegistryReply, SvTrid, Timestamp, Unavailable, auth,

@@ -1,7 +1,7 @@
 //! Tries commands in the user's name on a draft of the state.
 
 use crate::{page_error::PageError, request_context::RequestContext};
-pub use operations::lacks_only_approval;
+pub use operations::dry_run::lacks_only_approval;
 use registry::{
     Actor, Command, Outcome, Refusal, SvTrid, Unavailable,
     audit::history::CommandPreview,
@@ -14,9 +14,9 @@ use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, sync::Arc};
 use storage::{View, codec};
 
-/// An [`operations::DryRun`] of the user who is logged in.
+/// An [`operations::dry_run::DryRun`] of the user who is logged in.
 pub struct DryRun {
-    draft: operations::DryRun,
+    draft: operations::dry_run::DryRun,
     keys: Arc<Keys>,
     by: Actor,
 }
@@ -24,7 +24,7 @@ pub struct DryRun {
 impl DryRun {
     pub fn new(ctx: &RequestContext, view: &View, reason: &str) -> Result<DryRun, PageError> {
         Ok(DryRun {
-            draft: operations::DryRun::new(&ctx.panel.services, view),
+            draft: operations::dry_run::DryRun::new(&ctx.panel.services, view),
             keys: ctx.panel.services.keys.clone(),
             by: ctx.current_user()?.user.actor(reason),
         })
@@ -66,7 +66,7 @@ pub fn first_refusal<'p>(previews: impl IntoIterator<Item = &'p CommandPreview>)
 /// A fingerprint that stays equal until somebody changes one of the records, or the price. It has no balance and no
 /// current time, or a busy registrar's review could never be confirmed. The dry run began on `view`.
 pub fn fingerprint(view: &View, preview: &CommandPreview) -> Result<[u8; 32], PageError> {
-    let records = operations::Comparison::new(view, preview)?.basis();
+    let records = operations::comparison::Comparison::new(view, preview)?.basis();
     let money: Vec<_> = preview.entries.iter().map(|entry| (entry.registrar, entry.money)).collect();
     let overrides: Vec<_> = preview.overrides.iter().map(ToString::to_string).collect();
     let encoded =

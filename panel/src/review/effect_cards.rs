@@ -8,7 +8,10 @@ use crate::{
     pages::{self, billing::account_statement, bulk, contact, disclosure::requester_accounts, verification},
     request_context::RequestContext,
 };
-use operations::{CommandDetails, ComparedKind, Effect};
+use operations::{
+    comparison::ComparedKind,
+    dry_run::{CommandDetails, Effect},
+};
 use registry::{
     Command,
     audit::history::CommandPreview,

@@ -19,7 +19,7 @@ use crate::{
     refusal_messages,
     request_context::RequestContext,
 };
-use operations::{ApiError, Mutation, Prepared};
+use operations::{ApiError, Mutation, operation::Prepared};
 use registry::{
     Command, NameBinding, Outcome, RecordVersion, Refusal, SvTrid, Timestamp, audit::history::CommandPreview,
     auth::required_permission, engine::unchanged::is_compared,

@@ -7,7 +7,7 @@ use crate::{
     pages::{cases, contact},
     request_context::RequestContext,
 };
-use operations::{ComparedKind, Comparison, FieldDiff, ListEdit, RecordDiff};
+use operations::comparison::{ComparedKind, Comparison, FieldDiff, ListEdit, RecordDiff};
 use registry::{
     audit::history::{ChangeKind, CommandPreview},
     engine::record_with_history::FieldValue,

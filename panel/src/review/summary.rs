@@ -7,7 +7,7 @@ use crate::{
     page_error::PageError,
     request_context::RequestContext,
 };
-use operations::service_name;
+use operations::domain::service_name;
 use registry::{
     RegistrarId,
     audit::history::CommandPreview,

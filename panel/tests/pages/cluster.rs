@@ -1,7 +1,7 @@
 //! The page of the cluster: drills, backups, jobs and elections.
 
 use crate::harness::{Harness, assert_has, assert_lacks};
-use operations::{
+use operations::cluster::{
     ConsensusReport, DiskState, MemberState, MemberStatus, NodeHealth, WriteStallCause, WriteStallReport,
 };
 use registry::cluster::drill_results::{Drill, DrillRecord};

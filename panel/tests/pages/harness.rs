@@ -9,7 +9,10 @@ use fake_node::{FakeNode, LogSearcher};
 use hyper::service::Service;
 use hyper_util::service::TowerToHyperService;
 use operations::{
-    BackupStatus, BackupView, ClusterLoad, ClusterStatus, DateTime, ElectionRecord, JobView, Services,
+    cluster::{BackupStatus, BackupView, ClusterStatus, JobView},
+    node_control::{ClusterLoad, ElectionRecord},
+    shared_services::Services,
+    values::DateTime,
 };
 use panel::{PanelContext, PanelMemory};
 use parking_lot::Mutex;
@@ -128,7 +131,7 @@ struct Options<'a> {
     is_empty: bool,
     is_upgrading: bool,
     taxes_payments: bool,
-    expected_findings: &'a [(operations::FindingStatus, operations::FindingText)],
+    expected_findings: &'a [(operations::doctor::FindingStatus, operations::doctor::FindingText)],
 }
 
 impl Harness {
@@ -140,7 +143,9 @@ impl Harness {
         Harness::build(memory, Options::default())
     }
 
-    pub fn expecting(expected_findings: &[(operations::FindingStatus, operations::FindingText)]) -> Harness {
+    pub fn expecting(
+        expected_findings: &[(operations::doctor::FindingStatus, operations::doctor::FindingText)],
+    ) -> Harness {
         Harness::build(PanelMemory::default(), Options { expected_findings, ..Options::default() })
     }
 

@@ -23,7 +23,7 @@ const PHASE_MS: i64 = 10_000;
 /// Adds the TLD `shop` in a phase of this kind.
 fn launched(phase: &str, kind: &str) -> Harness {
     let harness = Harness::new();
-    let file = operations::read_policy(&format!(
+    let file = operations::tld::read_policy(&format!(
         "zone = 'shop'\ncurrencies = ['EUR']\n\
          price = [{{ currency = 'EUR', create = '12.00', renew = '12.00', transfer = '12.00', restore = '12.00' }}]\n\
          phases = [{{ phase = '{phase}', kind = '{kind}', from = 2000-01-01T00:00:00Z, until = {} }}]",

@@ -151,14 +151,14 @@ fn each_printed_time_can_be_typed() {
             let printed = format!("{} UTC", texts.date_time(at));
             assert_eq!(texts.with_iso_date(&printed), format!("{}, 14:05 UTC", at.date()));
             assert_eq!(texts.parse_time(&printed), Some(at), "{printed}");
-            assert_eq!(operations::parse_time(&printed), Some(at), "in the CLI: {printed}");
+            assert_eq!(operations::values::parse_time(&printed), Some(at), "in the CLI: {printed}");
         }
     }
 
     for mails in mail::CATALOG.all() {
         for month in 1..=12 {
             let printed = format!("25 {} 2027", mails.text(&format!("month-{month}")).unwrap());
-            let date = operations::parse_time(&printed).map(registry::Timestamp::date);
+            let date = operations::values::parse_time(&printed).map(registry::Timestamp::date);
             assert_eq!(date, Some(format!("2027-{month:02}-25")), "{printed}");
         }
     }
@@ -178,7 +178,7 @@ async fn readiness_findings_are_translated_with_their_values_and_commands() {
             "duty set escrow example --host",
         ],
     );
-    for finding in operations::run_doctor(&harness.services, false).await.unwrap().findings {
+    for finding in operations::doctor::run_doctor(&harness.services, false).await.unwrap().findings {
         assert!(!page.text.contains(&finding.message), "{}", finding.message);
     }
 }

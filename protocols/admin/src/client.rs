@@ -10,7 +10,12 @@ use hyper::{
     header::{CONTENT_TYPE, HOST},
 };
 use hyper_util::rt::TokioIo;
-use operations::{ApiError, DRY_RUN_PREFIX, DryRunReport, Operation, OperationKind, ROUTE_PREFIX};
+use operations::{
+    ApiError, Operation,
+    dispatch::ROUTE_PREFIX,
+    dry_run::{DRY_RUN_PREFIX, DryRunReport},
+    operation::OperationKind,
+};
 use rustls::{ClientConfig, pki_types::ServerName};
 use serde::de::DeserializeOwned;
 use std::{

@@ -1,8 +1,13 @@
 //! The size limits of requests and responses. Those that carry the lists of a policy are larger.
 
 use operations::{
-    AddCaseDomains, ApiError, ApplyPolicy, AttachCaseFile, DRY_RUN_PREFIX, DiffPolicy, ExportPolicy,
-    ImportStatement, LoadTmchList, OpenDomainCase, Operation, PlanPolicy, PreviewCase, ShowApproval,
+    ApiError, Operation,
+    auth::ShowApproval,
+    billing::ImportStatement,
+    cases::{AddCaseDomains, AttachCaseFile, OpenDomainCase, PreviewCase},
+    clearinghouse::LoadTmchList,
+    dry_run::DRY_RUN_PREFIX,
+    tld::{ApplyPolicy, DiffPolicy, ExportPolicy, PlanPolicy},
 };
 
 /// The maximum size of a request's body, in bytes.

@@ -4,7 +4,7 @@ use crate::support::{Certificates, Node, two_nodes};
 use admin::{CallError, Client};
 use config::TlsCredentials;
 use fake_node::FakeNode;
-use operations::{ApiErrorKind, Operation};
+use operations::{Operation, api_error::ApiErrorKind};
 use registry::{
     Actor, Command, Outcome, SvTrid,
     auth::{Role, RoleChange, TotpSecret},
@@ -41,9 +41,9 @@ async fn node_with_user(role: Role) -> (Node, Client, SocketAddr, TlsCredentials
 #[tokio::test]
 async fn an_edge_serves_only_its_owner_and_nothing_of_the_registry() {
     let node = Node::in_cluster(FakeNode { is_edge: true, ..two_nodes() }).await;
-    assert!(node.client.call(&operations::ShowClusterStatus {}).await.is_ok());
-    assert!(node.client.call(&operations::ShowJobs {}).await.unwrap().is_from_edge);
-    let refused = api_error::<operations::ListTlds>(&node.client, json!({})).await;
+    assert!(node.client.call(&operations::cluster::ShowClusterStatus {}).await.is_ok());
+    assert!(node.client.call(&operations::cluster::ShowJobs {}).await.unwrap().is_from_edge);
+    let refused = api_error::<operations::tld::ListTlds>(&node.client, json!({})).await;
     assert_eq!((refused.kind, refused.reason.as_str()), (ApiErrorKind::Refused, "not_at_edge"));
 
     let cluster = Certificates::new();
@@ -51,7 +51,7 @@ async fn an_edge_serves_only_its_owner_and_nothing_of_the_registry() {
     let own = cluster.issue("eve");
     node.add_user("eve", Role::Administrator, &own);
     let eve = Client::https(&format!("https://{address}"), &own).unwrap();
-    let refused = api_error::<operations::ShowClusterStatus>(&eve, json!({})).await;
+    let refused = api_error::<operations::cluster::ShowClusterStatus>(&eve, json!({})).await;
     assert_eq!((refused.kind, refused.reason.as_str()), (ApiErrorKind::Forbidden, "not_at_edge"));
     assert!(refused.message.contains("ask a voter"), "{}", refused.message);
 }
@@ -60,22 +60,22 @@ async fn an_edge_serves_only_its_owner_and_nothing_of_the_registry() {
 async fn read_only_role_changes_nothing() {
     let (node, eve, ..) = node_with_user(Role::ReadOnly).await;
     let zone = json!({"name": "example", "model": "minimum", "roid_suffix": "X"});
-    node.request::<operations::CreateTld>(zone.clone()).await;
-    assert_eq!(eve.call(&operations::ListTlds {}).await.unwrap().len(), 1);
-    let refused = api_error::<operations::CreateTld>(&eve, zone).await;
+    node.request::<operations::tld::CreateTld>(zone.clone()).await;
+    assert_eq!(eve.call(&operations::tld::ListTlds {}).await.unwrap().len(), 1);
+    let refused = api_error::<operations::tld::CreateTld>(&eve, zone).await;
     assert_eq!((refused.kind, refused.reason.as_str()), (ApiErrorKind::Forbidden, "not_permitted"));
     let notified = "eve may not do this: the role read-only does not have the permission rules.draft";
     assert_eq!(refused.message, notified);
     // a user may change their own password, but not those of others
     let password = |name: &str| json!({"name": name, "password": "a longer secret"});
     assert!(
-        eve.call(&serde_json::from_value::<operations::SetUserCredentials>(password("eve")).unwrap())
+        eve.call(&serde_json::from_value::<operations::auth::SetUserCredentials>(password("eve")).unwrap())
             .await
             .is_ok()
     );
-    node.request::<operations::AddUser>(json!({"name": "ada", "role": "administrator"})).await;
+    node.request::<operations::auth::AddUser>(json!({"name": "ada", "role": "administrator"})).await;
     assert_eq!(
-        api_error::<operations::SetUserCredentials>(&eve, password("ada")).await.reason,
+        api_error::<operations::auth::SetUserCredentials>(&eve, password("ada")).await.reason,
         "not_permitted"
     );
 }
@@ -100,7 +100,8 @@ async fn a_withdrawn_certificate_is_refused_on_an_open_connection() {
         assert!(ask().await.starts_with("HTTP/1.1 200 "));
     }
     let fingerprint = net::Fingerprint::of(own.certificate()).to_string();
-    node.request::<operations::UpdateUser>(json!({"name": "eve", "withdraw_certificate": fingerprint})).await;
+    node.request::<operations::auth::UpdateUser>(json!({"name": "eve", "withdraw_certificate": fingerprint}))
+        .await;
     let refused = ask().await;
     assert!(refused.starts_with("HTTP/1.1 403 ") && refused.contains("was withdrawn"), "{refused}");
 }
@@ -108,22 +109,22 @@ async fn a_withdrawn_certificate_is_refused_on_an_open_connection() {
 #[tokio::test]
 async fn critical_commands_wait_for_approval() {
     let (node, eve, ..) = node_with_user(Role::Administrator).await;
-    node.request::<operations::AddUser>(json!({"name": "bob", "role": "administrator"})).await;
+    node.request::<operations::auth::AddUser>(json!({"name": "bob", "role": "administrator"})).await;
     let secret = TotpSecret::new([7; 20]).to_base32();
     let max = json!({"name": "max", "role": "support", "password": "a longer secret", "code_secret": secret});
-    let approval = api_error::<operations::AddUser>(&eve, max).await;
+    let approval = api_error::<operations::auth::AddUser>(&eve, max).await;
     assert_eq!((approval.kind, approval.reason.as_str()), (ApiErrorKind::Waiting, "waits_for_approval"));
     assert!(approval.message.contains("namingo-admin approval approve 1"), "{}", approval.message);
-    let plans = node.request::<operations::ListApprovals>(json!({})).await;
+    let plans = node.request::<operations::auth::ListApprovals>(json!({})).await;
     assert_eq!((plans.len(), &*plans[0].verb, &*plans[0].by), (1, "person_add", "operator (eve)"));
-    let plan = node.request::<operations::ShowApproval>(json!({"number": 1})).await;
+    let plan = node.request::<operations::auth::ShowApproval>(json!({"number": 1})).await;
     assert_eq!((plan.obstacle, &*plan.objects[0].object), (None, "max"));
-    let own = api_error::<operations::GrantApproval>(&eve, json!({"number": 1})).await;
+    let own = api_error::<operations::auth::GrantApproval>(&eve, json!({"number": 1})).await;
     assert_eq!(own.reason, "second_person_needed");
-    node.request::<operations::GrantApproval>(json!({"number": 1})).await;
-    assert!(node.request::<operations::ShowUser>(json!({"name": "max"})).await.uses_panel);
+    node.request::<operations::auth::GrantApproval>(json!({"number": 1})).await;
+    assert!(node.request::<operations::auth::ShowUser>(json!({"name": "max"})).await.uses_panel);
 
-    let row = node.request::<operations::SearchJournal>(json!({"rows": 1})).await.rows.remove(0).row;
+    let row = node.request::<operations::audit::SearchJournal>(json!({"rows": 1})).await.rows.remove(0).row;
     assert_eq!((&*row.verb, &*row.object, &*row.by), ("person_add", "max", "operator (eve)"));
     assert_eq!(row.approver.as_deref(), Some("operator (owner of node 1)"));
 }
@@ -132,29 +133,32 @@ async fn critical_commands_wait_for_approval() {
 async fn list_of_labels_waits_as_one_approval() {
     let (node, eve, ..) = node_with_user(Role::Administrator).await;
     let tld = json!({"name": "example", "model": "minimum", "roid_suffix": "X"});
-    node.request::<operations::CreateTld>(tld).await;
-    node.request::<operations::AddUser>(json!({"name": "bob", "role": "administrator"})).await;
+    node.request::<operations::tld::CreateTld>(tld).await;
+    node.request::<operations::auth::AddUser>(json!({"name": "bob", "role": "administrator"})).await;
     let labels = |labels: &[&str]| json!({"name": "example", "kind": "blocked", "labels": labels});
     let listed =
-        async || node.request::<operations::ListLabels>(json!({"name": "example"})).await.marks.len();
+        async || node.request::<operations::tld::ListLabels>(json!({"name": "example"})).await.marks.len();
 
-    let block = api_error::<operations::ReserveLabels>(&eve, labels(&["a", "b", "c_d", "e"])).await;
+    let block = api_error::<operations::tld::ReserveLabels>(&eve, labels(&["a", "b", "c_d", "e"])).await;
     assert_eq!(block.kind, ApiErrorKind::Waiting);
     assert!(block.message.contains("Refused labels: 1; the first is \"c_d\""), "{}", block.message);
-    assert_eq!((node.request::<operations::ListApprovals>(json!({})).await.len(), listed().await), (1, 0));
-    node.request::<operations::GrantApproval>(json!({"number": 1})).await;
+    assert_eq!(
+        (node.request::<operations::auth::ListApprovals>(json!({})).await.len(), listed().await),
+        (1, 0)
+    );
+    node.request::<operations::auth::GrantApproval>(json!({"number": 1})).await;
     assert_eq!(listed().await, 3);
 
-    let unblock = api_error::<operations::ReleaseLabels>(&eve, labels(&["a", "A", "b"])).await;
+    let unblock = api_error::<operations::tld::ReleaseLabels>(&eve, labels(&["a", "A", "b"])).await;
     assert_eq!(unblock.kind, ApiErrorKind::Waiting);
-    node.request::<operations::GrantApproval>(json!({"number": 2})).await;
+    node.request::<operations::auth::GrantApproval>(json!({"number": 2})).await;
     assert_eq!(listed().await, 1);
 
     let delete = json!({"name": "example", "reason": "typo"});
-    assert_eq!(api_error::<operations::DeleteTld>(&eve, delete).await.kind, ApiErrorKind::Waiting);
-    node.request::<operations::ShowApproval>(json!({"number": 3})).await;
-    node.request::<operations::GrantApproval>(json!({"number": 3})).await;
-    assert!(eve.call(&operations::ListTlds {}).await.unwrap().is_empty());
+    assert_eq!(api_error::<operations::tld::DeleteTld>(&eve, delete).await.kind, ApiErrorKind::Waiting);
+    node.request::<operations::auth::ShowApproval>(json!({"number": 3})).await;
+    node.request::<operations::auth::GrantApproval>(json!({"number": 3})).await;
+    assert!(eve.call(&operations::tld::ListTlds {}).await.unwrap().is_empty());
 }
 
 #[tokio::test]
@@ -164,12 +168,12 @@ async fn the_journal_is_searched_by_time_user_object_and_command() {
     for name in ["one", "two", "three"] {
         node.advance_ms(60_000);
         let zone = json!({"name": name, "model": "minimum", "roid_suffix": "X"});
-        let zone: operations::CreateTld = serde_json::from_value(zone).unwrap();
+        let zone: operations::tld::CreateTld = serde_json::from_value(zone).unwrap();
         let client = if name == "two" { &node.client } else { &eve };
         client.call(&zone).await.unwrap();
     }
     let found = async |query: serde_json::Value| {
-        let page = node.request::<operations::SearchJournal>(query).await;
+        let page = node.request::<operations::audit::SearchJournal>(query).await;
         let objects: Vec<String> = page.rows.into_iter().map(|placed| placed.row.object).collect();
         (objects.join(" "), page.next)
     };
@@ -190,7 +194,7 @@ async fn the_journal_is_searched_by_time_user_object_and_command() {
     }
     assert_eq!(all.join(" ").trim(), "three two one");
     assert_eq!(
-        api_error::<operations::SearchJournal>(&eve, json!({"rows": 1, "before": "x"})).await.reason,
+        api_error::<operations::audit::SearchJournal>(&eve, json!({"rows": 1, "before": "x"})).await.reason,
         "before"
     );
 }
@@ -198,13 +202,16 @@ async fn the_journal_is_searched_by_time_user_object_and_command() {
 #[tokio::test]
 async fn approver_sees_the_new_threshold() {
     let (node, eve, ..) = node_with_user(Role::Administrator).await;
-    node.request::<operations::AddUser>(json!({"name": "bob", "role": "administrator"})).await;
+    node.request::<operations::auth::AddUser>(json!({"name": "bob", "role": "administrator"})).await;
     let seller = json!({
         "name": "Registry", "street": ["1 Quay"], "city": "Ede", "country": "NL", "rates": [], "alone": ["900.00 EUR"],
     });
-    assert_eq!(api_error::<operations::SetSeller>(&eve, seller).await.kind, ApiErrorKind::Waiting);
-    let plan = node.request::<operations::ShowApproval>(json!({"number": 1})).await;
-    assert_eq!(operations::effects_beyond(&plan.effects, &plan.objects), ["create invoice details"]);
+    assert_eq!(api_error::<operations::billing::SetSeller>(&eve, seller).await.kind, ApiErrorKind::Waiting);
+    let plan = node.request::<operations::auth::ShowApproval>(json!({"number": 1})).await;
+    assert_eq!(
+        operations::comparison::effects_beyond(&plan.effects, &plan.objects),
+        ["create invoice details"]
+    );
     let changes = Vec::from_iter(plan.objects[0].changes.iter().map(ToString::to_string));
     for line in ["approval threshold EUR none -> 900.00 EUR", "address none -> 1 Quay, Ede, NL"] {
         assert!(changes.iter().any(|change| change == line), "{changes:?}");
@@ -214,24 +221,25 @@ async fn approver_sees_the_new_threshold() {
 #[tokio::test]
 async fn approver_sees_the_same_plan_as_the_author() {
     let (node, eve, ..) = node_with_user(Role::Administrator).await;
-    node.request::<operations::CreateTld>(
+    node.request::<operations::tld::CreateTld>(
         json!({"name": "example", "open": true, "model": "minimum", "roid_suffix": "X"}),
     )
     .await;
-    node.request::<operations::ReserveLabels>(
+    node.request::<operations::tld::ReserveLabels>(
         json!({"name": "example", "kind": "blocked", "labels": ["hate"]}),
     )
     .await;
-    node.request::<operations::AddUser>(json!({"name": "bob", "role": "administrator"})).await;
+    node.request::<operations::auth::AddUser>(json!({"name": "bob", "role": "administrator"})).await;
     let mut files =
         json!({"file": "zone = 'example'\nreserved = 'r.csv'", "lists": {"r.csv": "nic,operator"}});
-    let operations::PolicyPlanned::Plan(plan) = node.request::<operations::PlanPolicy>(files.clone()).await
+    let operations::tld::PolicyPlanned::Plan(plan) =
+        node.request::<operations::tld::PlanPolicy>(files.clone()).await
     else {
         panic!()
     };
     files["plan"] = json!(plan.number);
-    assert_eq!(api_error::<operations::ApplyPolicy>(&eve, files).await.kind, ApiErrorKind::Waiting);
-    let shown = node.request::<operations::ShowApproval>(json!({"number": 1})).await;
+    assert_eq!(api_error::<operations::tld::ApplyPolicy>(&eve, files).await.kind, ApiErrorKind::Waiting);
+    let shown = node.request::<operations::auth::ShowApproval>(json!({"number": 1})).await;
     assert_eq!(shown.policy[0].rows, ["- hate: no longer blocked", "+ nic: reserved"]);
     assert_eq!((shown.policy, shown.thoughts), (plan.changes, plan.thoughts));
 }
@@ -239,7 +247,7 @@ async fn approver_sees_the_same_plan_as_the_author() {
 /// A node with `shop.example`, and a user whose role has exactly these permissions.
 async fn node_with_permissions(permissions: &[&str]) -> (Node, Client) {
     let (node, eve, ..) = node_with_user(Role::Support).await;
-    node.request::<operations::CreateTld>(
+    node.request::<operations::tld::CreateTld>(
         json!({"name": "example", "open": true, "model": "minimum", "roid_suffix": "X"}),
     )
     .await;
@@ -262,23 +270,24 @@ async fn call<O: Operation>(client: &Client, request: serde_json::Value) -> O::R
 async fn a_domain_update_needs_domain_hold_only_for_holds() {
     let add = |statuses: &[&str]| json!({"name": "shop.example", "add": statuses, "reason": "case 7"});
     let (_node, eve) = node_with_permissions(&["domain.read", "domain.write"]).await;
-    call::<operations::UpdateDomain>(&eve, add(&["serverDeleteProhibited"])).await;
+    call::<operations::domain::UpdateDomain>(&eve, add(&["serverDeleteProhibited"])).await;
     for statuses in [&["serverHold"][..], &["serverHold", "serverRenewProhibited"]] {
-        let error = api_error::<operations::UpdateDomain>(&eve, add(statuses)).await;
+        let error = api_error::<operations::domain::UpdateDomain>(&eve, add(statuses)).await;
         assert!(error.message.ends_with("domain.hold"), "{error}");
     }
     let (_node, eve) = node_with_permissions(&["domain.read", "domain.hold"]).await;
-    call::<operations::UpdateDomain>(&eve, add(&["serverHold"])).await;
-    let error = api_error::<operations::UpdateDomain>(&eve, add(&["serverDeleteProhibited"])).await;
+    call::<operations::domain::UpdateDomain>(&eve, add(&["serverHold"])).await;
+    let error = api_error::<operations::domain::UpdateDomain>(&eve, add(&["serverDeleteProhibited"])).await;
     assert!(error.message.ends_with("domain.write"), "{error}");
 }
 
 #[tokio::test]
 async fn a_registrar_update_needs_registrar_access_only_for_access() {
     let (_node, eve) = node_with_permissions(&["registrar.read", "registrar.manage"]).await;
-    call::<operations::UpdateRegistrar>(&eve, json!({"handle": "alpha", "name": "Alpha Ltd"})).await;
+    call::<operations::registrar::UpdateRegistrar>(&eve, json!({"handle": "alpha", "name": "Alpha Ltd"}))
+        .await;
     let both = json!({"handle": "alpha", "name": "Alpha", "allow_from": ["192.0.2.1"]});
-    let error = api_error::<operations::UpdateRegistrar>(&eve, both).await;
+    let error = api_error::<operations::registrar::UpdateRegistrar>(&eve, both).await;
     assert!(error.message.ends_with("registrar.access"), "{error}");
 }
 
@@ -286,34 +295,40 @@ async fn a_registrar_update_needs_registrar_access_only_for_access() {
 async fn finance_sets_a_billing_profile_with_approval() {
     let (node, eve, ..) = node_with_user(Role::Finance).await;
     node.create_registrars(&["alpha"]).await;
-    call::<operations::SetBillingProfile>(&eve, json!({"registrar": "alpha", "vat_id": "NL123456789B01"}))
-        .await;
-    node.request::<operations::AddUser>(json!({"name": "bob", "role": "finance"})).await;
+    call::<operations::billing::SetBillingProfile>(
+        &eve,
+        json!({"registrar": "alpha", "vat_id": "NL123456789B01"}),
+    )
+    .await;
+    node.request::<operations::auth::AddUser>(json!({"name": "bob", "role": "finance"})).await;
     let group = json!({"registrar": "alpha", "group": "large"});
-    assert_eq!(api_error::<operations::SetBillingProfile>(&eve, group).await.kind, ApiErrorKind::Waiting);
+    assert_eq!(
+        api_error::<operations::billing::SetBillingProfile>(&eve, group).await.kind,
+        ApiErrorKind::Waiting
+    );
 }
 
 #[tokio::test]
 async fn monitoring_only_counts_approvals_and_an_account_for_bounces_does_not() {
     let (node, eve, ..) = node_with_user(Role::Administrator).await;
-    node.request::<operations::AddUser>(json!({"name": "bob", "role": "administrator"})).await;
+    node.request::<operations::auth::AddUser>(json!({"name": "bob", "role": "administrator"})).await;
     let secret = TotpSecret::new([7; 20]).to_base32();
     let max = json!({"name": "max", "role": "support", "password": "a longer secret", "code_secret": secret});
-    assert_eq!(api_error::<operations::AddUser>(&eve, max).await.kind, ApiErrorKind::Waiting);
+    assert_eq!(api_error::<operations::auth::AddUser>(&eve, max).await.kind, ApiErrorKind::Waiting);
 
     let role = json!({"name": "monitoring", "permissions": ["cluster.read"], "reason": "status page"});
-    node.request::<operations::SetRole>(role).await;
-    node.request::<operations::UpdateUser>(json!({"name": "eve", "role": "monitoring"})).await;
-    let listed = eve.call(&operations::ListApprovals { all: true }).await.unwrap();
+    node.request::<operations::auth::SetRole>(role).await;
+    node.request::<operations::auth::UpdateUser>(json!({"name": "eve", "role": "monitoring"})).await;
+    let listed = eve.call(&operations::auth::ListApprovals { all: true }).await.unwrap();
     assert_eq!(listed.len(), 1);
     assert!(listed[0].object.is_empty() && listed[0].by.is_empty(), "{listed:?}");
-    let error = api_error::<operations::ShowApproval>(&eve, json!({"number": 1})).await;
+    let error = api_error::<operations::auth::ShowApproval>(&eve, json!({"number": 1})).await;
     assert_eq!(error.kind, ApiErrorKind::Forbidden);
 
-    node.request::<operations::UpdateUser>(json!({"name": "eve", "role": "bounces"})).await;
+    node.request::<operations::auth::UpdateUser>(json!({"name": "eve", "role": "bounces"})).await;
     for error in [
-        api_error::<operations::ListApprovals>(&eve, json!({"all": true})).await,
-        api_error::<operations::ShowApproval>(&eve, json!({"number": 1})).await,
+        api_error::<operations::auth::ListApprovals>(&eve, json!({"all": true})).await,
+        api_error::<operations::auth::ShowApproval>(&eve, json!({"number": 1})).await,
     ] {
         assert_eq!((error.kind, error.reason.as_str()), (ApiErrorKind::Forbidden, "not_permitted"));
     }

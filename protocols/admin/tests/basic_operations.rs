@@ -4,7 +4,11 @@ use crate::support::{KEYS, Node};
 use admin::CallError;
 use fake_node::secret_of;
 use operations::{
-    ApiErrorKind, ContactModel, ContactType, ReservationKind, ReserveLabels, Secret, ShowClusterStatus,
+    api_error::ApiErrorKind,
+    cluster::ShowClusterStatus,
+    domain::ContactType,
+    tld::{ContactModel, ReservationKind, ReserveLabels},
+    values::Secret,
 };
 use registry::{
     Actor, Command, SvTrid,
@@ -18,8 +22,8 @@ pub fn api_error<T: std::fmt::Debug>(result: Result<T, CallError>) -> operations
     error
 }
 
-pub fn tld(name: &str, model: ContactModel) -> operations::CreateTld {
-    operations::CreateTld {
+pub fn tld(name: &str, model: ContactModel) -> operations::tld::CreateTld {
+    operations::tld::CreateTld {
         name: name.into(),
         model,
         contacts_required: vec![],
@@ -30,8 +34,8 @@ pub fn tld(name: &str, model: ContactModel) -> operations::CreateTld {
     }
 }
 
-fn alpha(password: &str) -> operations::CreateRegistrar {
-    operations::CreateRegistrar {
+fn alpha(password: &str) -> operations::registrar::CreateRegistrar {
+    operations::registrar::CreateRegistrar {
         handle: "alpha".into(),
         name: "Alpha Registrar".into(),
         iana_id: Some(9995),
@@ -58,7 +62,7 @@ async fn creates_and_shows_tlds_and_reserves_labels() {
     let client = &node.client;
     let written = client.call(&tld("example", ContactModel::Minimum)).await.unwrap();
     assert!(written.svtrid.starts_with("1-"), "{written:?}");
-    let thick = operations::CreateTld {
+    let thick = operations::tld::CreateTld {
         contacts_required: vec![ContactType::Tech, ContactType::Admin],
         ..tld("test", ContactModel::Maximum)
     };
@@ -82,7 +86,7 @@ async fn creates_and_shows_tlds_and_reserves_labels() {
     );
     let other = client.call(&mark(&["three"], ReservationKind::Blocked)).await.unwrap();
     assert_eq!((other.done, other.rejected[0].failure.reason.as_str()), (0, "marked"));
-    let unmark = |labels: &[&str], kind| operations::ReleaseLabels {
+    let unmark = |labels: &[&str], kind| operations::tld::ReleaseLabels {
         name: "example".into(),
         kind,
         labels: labels.iter().map(|l| (*l).to_owned()).collect(),
@@ -90,9 +94,10 @@ async fn creates_and_shows_tlds_and_reserves_labels() {
     client.call(&unmark(&["three"], ReservationKind::Reserved)).await.unwrap();
     client.call(&mark(&["three"], ReservationKind::Blocked)).await.unwrap();
 
-    let shown = client.call(&operations::ShowTld { name: "EXAMPLE".into() }).await.unwrap();
+    let shown = client.call(&operations::tld::ShowTld { name: "EXAMPLE".into() }).await.unwrap();
     assert_eq!((shown.reserved, shown.blocked, shown.model), (2, 1, ContactModel::Minimum));
-    let page = client.call(&operations::ListLabels { name: "example".into(), after: None }).await.unwrap();
+    let page =
+        client.call(&operations::tld::ListLabels { name: "example".into(), after: None }).await.unwrap();
     let labels: Vec<_> =
         page.marks.iter().map(|m| (m.label.as_str(), m.kind.unwrap(), m.note.as_str())).collect();
     assert_eq!(
@@ -104,7 +109,7 @@ async fn creates_and_shows_tlds_and_reserves_labels() {
         ]
     );
     assert!(!page.more);
-    let rest = operations::ListLabels { name: "example".into(), after: Some("three".into()) };
+    let rest = operations::tld::ListLabels { name: "example".into(), after: Some("three".into()) };
     assert_eq!(client.call(&rest).await.unwrap().marks.len(), 1);
 
     let unmarked = client.call(&unmark(&["two", "three"], ReservationKind::Reserved)).await.unwrap();
@@ -112,12 +117,12 @@ async fn creates_and_shows_tlds_and_reserves_labels() {
     let nowhere = ReserveLabels { name: "nowhere".into(), ..mark(&["a", "b"], ReservationKind::Reserved) };
     assert_eq!(api_error(client.call(&nowhere).await).reason, "not_found");
 
-    let all = client.call(&operations::ListTlds {}).await.unwrap();
+    let all = client.call(&operations::tld::ListTlds {}).await.unwrap();
     let names: Vec<_> = all.iter().map(|tld| tld.name.as_str()).collect();
     assert_eq!(names, ["example", "test"]);
     assert_eq!(all[1].contacts_required, [ContactType::Admin, ContactType::Tech]);
     assert_eq!(
-        api_error(client.call(&operations::ShowTld { name: "nowhere".into() }).await).reason,
+        api_error(client.call(&operations::tld::ShowTld { name: "nowhere".into() }).await).reason,
         "not_found"
     );
 
@@ -140,9 +145,9 @@ async fn lists_labels_in_pages() {
         assert_eq!(node.client.call(&mark).await.unwrap().done, 1000);
     }
     let first =
-        node.client.call(&operations::ListLabels { name: "example".into(), after: None }).await.unwrap();
+        node.client.call(&operations::tld::ListLabels { name: "example".into(), after: None }).await.unwrap();
     assert!(first.more && first.marks.len() == 1000 && first.marks[999].label == "l0999");
-    let next = operations::ListLabels { name: "example".into(), after: Some("l0999".into()) };
+    let next = operations::tld::ListLabels { name: "example".into(), after: Some("l0999".into()) };
     let second = node.client.call(&next).await.unwrap();
     assert!(!second.more && second.marks.len() == 1000 && second.marks[0].label == "l1000");
 }
@@ -152,10 +157,10 @@ async fn registrars_log_in_with_the_credentials_set() {
     let node = Node::start().await;
     let client = &node.client;
     client.call(&alpha("alpha-secret")).await.unwrap();
-    let shown = client.call(&operations::ShowRegistrar { handle: "ALPHA".into() }).await.unwrap();
+    let shown = client.call(&operations::registrar::ShowRegistrar { handle: "ALPHA".into() }).await.unwrap();
     assert_eq!(shown.handle, "alpha");
     assert_eq!(shown.iana_id, Some(9995));
-    let certificate = operations::CertificateView { fingerprint: "ab".repeat(32), expires: None };
+    let certificate = operations::values::CertificateView { fingerprint: "ab".repeat(32), expires: None };
     assert_eq!(shown.certificates, [certificate]);
     assert_eq!(shown.allow_from, ["192.0.2.7/32"]);
     assert!(!serde_json::to_string(&shown).unwrap().contains("password"));
@@ -165,7 +170,7 @@ async fn registrars_log_in_with_the_credentials_set() {
         password_hash::verify(&KEYS, "main", "alpha", &stored, password).unwrap()
     };
     assert!(opens("alpha-secret"));
-    let change = |handle: &str, password: &str| operations::SetRegistrarPassword {
+    let change = |handle: &str, password: &str| operations::registrar::SetRegistrarPassword {
         handle: handle.into(),
         password: Secret::new(password.into()),
     };
@@ -177,7 +182,7 @@ async fn registrars_log_in_with_the_credentials_set() {
     assert_eq!(api_error(client.call(&change("alpha", "short")).await).reason, "password_unusable");
     assert!(client.call(&alpha("alpha-secret")).await.unwrap().unchanged);
     assert!(opens("other-secret") && !opens("alpha-secret"));
-    let bad = operations::CreateRegistrar {
+    let bad = operations::registrar::CreateRegistrar {
         handle: "beta".into(),
         url: Some("alpha".into()),
         ..alpha("beta-secret")
@@ -185,9 +190,12 @@ async fn registrars_log_in_with_the_credentials_set() {
     let failed = api_error(client.call(&bad).await);
     assert_eq!((failed.kind, failed.reason.as_str()), (ApiErrorKind::Refused, "registrar_invalid"));
     assert!(failed.message.contains("url"), "{failed}");
-    let bad = operations::CreateRegistrar { certificate: Some("AB".into()), ..bad };
+    let bad = operations::registrar::CreateRegistrar { certificate: Some("AB".into()), ..bad };
     assert_eq!(api_error(client.call(&bad).await).reason, "fingerprint");
-    assert_eq!(client.call(&operations::ListRegistrars {}).await.unwrap(), [shown_after(&node).await]);
+    assert_eq!(
+        client.call(&operations::registrar::ListRegistrars {}).await.unwrap(),
+        [shown_after(&node).await]
+    );
 }
 
 #[tokio::test]
@@ -198,16 +206,16 @@ async fn updates_a_registrar_field_by_field() {
     let before = shown_after(&node).await;
     assert_eq!(before.sessions_max, 100);
     node.advance_ms(1000);
-    let update = operations::UpdateRegistrar {
+    let update = operations::registrar::UpdateRegistrar {
         handle: "Alpha".into(),
         url: Some("https://new.alpha.example".into()),
         email: Some("office@alpha.example".into()),
         sessions_max: Some(7),
-        ..operations::UpdateRegistrar::default()
+        ..operations::registrar::UpdateRegistrar::default()
     };
     client.call(&update).await.unwrap();
     let after = shown_after(&node).await;
-    let expected = operations::RegistrarView {
+    let expected = operations::registrar::RegistrarView {
         api_refused: false,
         url: Some("https://new.alpha.example".into()),
         email: Some("office@alpha.example".into()),
@@ -216,33 +224,35 @@ async fn updates_a_registrar_field_by_field() {
         ..before
     };
     assert_eq!(after, expected);
-    let emptied = operations::UpdateRegistrar {
+    let emptied = operations::registrar::UpdateRegistrar {
         handle: "alpha".into(),
         iana_id: Some(0),
         phone: Some(String::new()),
         no_certificate: true,
         allow_from_anywhere: true,
-        ..operations::UpdateRegistrar::default()
+        ..operations::registrar::UpdateRegistrar::default()
     };
     client.call(&emptied).await.unwrap();
     let after = shown_after(&node).await;
     assert_eq!((after.iana_id, after.phone), (None, None));
     assert!(after.certificates.is_empty() && after.allow_from == ["0.0.0.0/0", "::/0"]);
-    let refused = |update: operations::UpdateRegistrar| async move { api_error(client.call(&update).await) };
-    let bad = operations::UpdateRegistrar { sessions_max: Some(0), ..update.clone() };
+    let refused =
+        |update: operations::registrar::UpdateRegistrar| async move { api_error(client.call(&update).await) };
+    let bad = operations::registrar::UpdateRegistrar { sessions_max: Some(0), ..update.clone() };
     assert!(refused(bad).await.message.contains("sessions_max"));
-    let bad = operations::UpdateRegistrar { add_certificate: Some("AB".into()), ..update.clone() };
+    let bad = operations::registrar::UpdateRegistrar { add_certificate: Some("AB".into()), ..update.clone() };
     assert_eq!(refused(bad).await.reason, "fingerprint");
-    let bad = operations::UpdateRegistrar { disallow_from: vec!["alpha".into()], ..update.clone() };
+    let bad =
+        operations::registrar::UpdateRegistrar { disallow_from: vec!["alpha".into()], ..update.clone() };
     assert_eq!(refused(bad).await.reason, "network");
     assert_eq!(
-        refused(operations::UpdateRegistrar { handle: "nobody".into(), ..update }).await.reason,
+        refused(operations::registrar::UpdateRegistrar { handle: "nobody".into(), ..update }).await.reason,
         "not_found"
     );
 }
 
-async fn shown_after(node: &Node) -> operations::RegistrarView {
-    node.client.call(&operations::ShowRegistrar { handle: "alpha".into() }).await.unwrap()
+async fn shown_after(node: &Node) -> operations::registrar::RegistrarView {
+    node.client.call(&operations::registrar::ShowRegistrar { handle: "alpha".into() }).await.unwrap()
 }
 
 #[tokio::test]
@@ -256,7 +266,7 @@ async fn operator_registers_reserved_but_not_blocked_domains() {
             ReserveLabels { name: "example".into(), kind, labels: vec![label.into()], note: String::new() };
         client.call(&mark).await.unwrap();
     }
-    let create = |name: &str| operations::CreateDomain {
+    let create = |name: &str| operations::domain::CreateDomain {
         keys: Vec::new(),
         name: name.into(),
         sponsor: "alpha".into(),
@@ -281,10 +291,10 @@ async fn operator_registers_reserved_but_not_blocked_domains() {
     assert_eq!(created.expiry.0, created.created.0.plus_years(2));
     assert_eq!(api_error(client.call(&create("never.example")).await).reason, "blocked");
     assert_eq!(api_error(client.call(&create("kept.example")).await).reason, "exists");
-    let unsponsored = operations::CreateDomain { sponsor: "nobody".into(), ..create("free.example") };
+    let unsponsored = operations::domain::CreateDomain { sponsor: "nobody".into(), ..create("free.example") };
     assert_eq!(api_error(client.call(&unsponsored).await).reason, "not_found");
 
-    let shown = client.call(&operations::ShowDomain { name: "KEPT.example".into() }).await.unwrap();
+    let shown = client.call(&operations::domain::ShowDomain { name: "KEPT.example".into() }).await.unwrap();
     assert_eq!(shown.sponsor, "alpha");
     let mark = ReserveLabels {
         name: "example".into(),
@@ -299,14 +309,14 @@ async fn operator_registers_reserved_but_not_blocked_domains() {
     assert!(shown.authinfo_set && !shown.authinfo_expired);
     assert!(!serde_json::to_string(&shown).unwrap().contains("aB3$"));
     assert_eq!(
-        api_error(client.call(&operations::ShowDomain { name: "free.example".into() }).await).reason,
+        api_error(client.call(&operations::domain::ShowDomain { name: "free.example".into() }).await).reason,
         "not_found"
     );
 
     // A write brings the state to the clock's time.
     node.advance_ms(15 * registry::DAY_MS);
     node.register("later.example").await;
-    let shown = client.call(&operations::ShowDomain { name: "kept.example".into() }).await.unwrap();
+    let shown = client.call(&operations::domain::ShowDomain { name: "kept.example".into() }).await.unwrap();
     assert!(shown.authinfo_set && shown.authinfo_expired);
 }
 
@@ -315,8 +325,8 @@ async fn finds_or_rules_out_an_outcome() {
     let node = Node::start().await;
     let client = &node.client;
     let written = client.call(&tld("example", ContactModel::Minimum)).await.unwrap();
-    let ask_since = |svtrid: &str, since| operations::FindOutcome { svtrid: svtrid.into(), since };
-    let ask = |svtrid: &str| ask_since(svtrid, operations::SearchStart::default());
+    let ask_since = |svtrid: &str, since| operations::audit::FindOutcome { svtrid: svtrid.into(), since };
+    let ask = |svtrid: &str| ask_since(svtrid, operations::audit::SearchStart::default());
     let found = client.call(&ask(&written.svtrid)).await.unwrap().row.unwrap();
     assert_eq!((found.verb.as_str(), found.object.as_str()), ("tld_create", "example"));
     assert_eq!((found.outcome.as_str(), found.by.as_str()), ("done", "operator (owner of node 1)"));
@@ -343,13 +353,14 @@ async fn finds_or_rules_out_an_outcome() {
 
     // The answer says how far back the search went. Rows from before that are not found.
     let looked = async |since| client.call(&ask_since("7-00000000000000aa-1", since)).await;
-    let recent = looked(operations::SearchStart::At(operations::DateTime(node.now()))).await.unwrap();
+    let recent =
+        looked(operations::audit::SearchStart::At(operations::values::DateTime(node.now()))).await.unwrap();
     assert_eq!((recent.row, recent.since.0), (None, node.now()));
-    assert!(looked(operations::SearchStart::Days(1)).await.unwrap().row.is_some());
+    assert!(looked(operations::audit::SearchStart::Days(1)).await.unwrap().row.is_some());
     node.advance_ms(8 * 86_400_000);
-    let week = looked(operations::SearchStart::default()).await.unwrap();
+    let week = looked(operations::audit::SearchStart::default()).await.unwrap();
     assert_eq!((week.row, week.since.0), (None, node.now().plus_ms(-7 * 86_400_000)));
-    assert!(looked(operations::SearchStart::Days(9)).await.unwrap().row.is_some());
+    assert!(looked(operations::audit::SearchStart::Days(9)).await.unwrap().row.is_some());
 
     let never = client.call(&ask("9-0000000000000001-1")).await.unwrap();
     assert_eq!(never.row, None);
@@ -357,12 +368,13 @@ async fn finds_or_rules_out_an_outcome() {
     assert_eq!(never.state_time.0, node.now());
     assert_eq!(api_error(client.call(&ask("nonsense")).await).reason, "svtrid");
 
-    let tail = client.call(&operations::SearchJournal { rows: 2, ..Default::default() }).await.unwrap();
+    let tail =
+        client.call(&operations::audit::SearchJournal { rows: 2, ..Default::default() }).await.unwrap();
     let outcomes: Vec<_> = tail.rows.iter().map(|placed| placed.row.outcome.as_str()).collect();
     assert_eq!(outcomes, ["exists", "done"]);
-    let earlier = operations::SearchJournal {
+    let earlier = operations::audit::SearchJournal {
         rows: 1,
-        before: Some(operations::JournalCursor::Index(tail.rows[0].index)),
+        before: Some(operations::audit::JournalCursor::Index(tail.rows[0].index)),
         ..Default::default()
     };
     assert_eq!(client.call(&earlier).await.unwrap().rows[..], tail.rows[1..]);
@@ -373,12 +385,12 @@ async fn shows_the_cluster_and_transfers_leadership() {
     let node = Node::start().await;
     let state = node.client.call(&ShowClusterStatus {}).await.unwrap();
     assert_eq!((state.node, state.leader, state.members.len()), (1, Some(1), 2));
-    let report = node.client.call(&operations::CompareDigests { recompute: true }).await.unwrap();
+    let report = node.client.call(&operations::cluster::CompareDigests { recompute: true }).await.unwrap();
     assert_eq!((report.index, report.members[0].remark.as_deref()), (7, Some("recomputed: equal")));
-    assert_eq!(node.client.call(&operations::AcceptClock {}).await.unwrap().clock, "agrees");
-    let moved = node.client.call(&operations::TransferLeader { to: Some(2) }).await.unwrap();
+    assert_eq!(node.client.call(&operations::cluster::AcceptClock {}).await.unwrap().clock, "agrees");
+    let moved = node.client.call(&operations::cluster::TransferLeader { to: Some(2) }).await.unwrap();
     assert_eq!(moved.leader, 2);
-    let failed = api_error(node.client.call(&operations::TransferLeader { to: Some(7) }).await);
+    let failed = api_error(node.client.call(&operations::cluster::TransferLeader { to: Some(7) }).await);
     assert_eq!(
         (failed.reason.as_str(), failed.message.as_str()),
         ("not_transferred", "node 7 is not a voter")
@@ -388,25 +400,26 @@ async fn shows_the_cluster_and_transfers_leadership() {
 #[tokio::test]
 async fn keys_are_listed_rotated_and_retired() {
     let node = Node::start().await;
-    let early = api_error(node.client.call(&operations::RotateKey::default()).await);
+    let early = api_error(node.client.call(&operations::cluster::RotateKey::default()).await);
     assert_eq!((early.kind, early.reason.as_str()), (ApiErrorKind::Unavailable, "no_key_epoch"));
     let run =
         |seq, command| node.backend.run(command, Actor::System, SvTrid { node: 7, boot: 7, seq }).unwrap();
     run(1, Command::KeyPropose(KeyPropose { epoch: 1, fingerprint: secret_of(1) }));
     run(2, Command::KeyActivate(KeyActivate { epoch: 1, fingerprint: secret_of(1) }));
-    let set = |public_key| operations::SetRecoveryKey { public_key, replace: true };
+    let set = |public_key| operations::cluster::SetRecoveryKey { public_key, replace: true };
     assert_eq!(api_error(node.client.call(&set("00".repeat(32))).await).reason, "public_key");
-    let rotated = node.client.call(&operations::RotateKey::default()).await.unwrap();
+    let rotated = node.client.call(&operations::cluster::RotateKey::default()).await.unwrap();
     assert_eq!((rotated.epoch, rotated.nodes.as_slice()), (2, [1, 2].as_slice()));
-    let broken = api_error(node.client.call(&operations::RotateKey::default()).await);
+    let broken = api_error(node.client.call(&operations::cluster::RotateKey::default()).await);
     assert_eq!(broken.reason, "key_not_distributed");
-    let at = operations::DateTime(node.now().plus_ms(1000));
-    node.client.call(&operations::RetireKey { epoch: 1, at: Some(at), now: false }).await.unwrap();
-    let refused =
-        api_error(node.client.call(&operations::RetireKey { epoch: 2, at: Some(at), now: false }).await);
+    let at = operations::values::DateTime(node.now().plus_ms(1000));
+    node.client.call(&operations::cluster::RetireKey { epoch: 1, at: Some(at), now: false }).await.unwrap();
+    let refused = api_error(
+        node.client.call(&operations::cluster::RetireKey { epoch: 2, at: Some(at), now: false }).await,
+    );
     assert_eq!(refused.reason, "key_epoch_invalid");
 
-    let view = node.client.call(&operations::ListKeys {}).await.unwrap();
+    let view = node.client.call(&operations::cluster::ListKeys {}).await.unwrap();
     assert_eq!(view.current, Some(2));
     let stages: Vec<_> = view.epochs.iter().map(|e| (e.epoch, e.stage.as_str(), e.ends)).collect();
     assert_eq!(stages, [(1, "retiring", Some(at)), (2, "active", None), (3, "proposed", None)]);
@@ -415,5 +428,5 @@ async fn keys_are_listed_rotated_and_retired() {
         ([1].as_slice(), [1].as_slice())
     );
     assert!(view.epochs[2].missing_on.is_empty(), "a proposal is not needed yet");
-    assert_eq!(view.silent, [operations::UnreachableNode { id: 2, why: "not reachable".into() }]);
+    assert_eq!(view.silent, [operations::cluster::UnreachableNode { id: 2, why: "not reachable".into() }]);
 }

@@ -2,7 +2,10 @@
 
 use crate::{export_import_round_trip::objects, support::Node};
 use escrow::{HostRecord, ObjectRecord, RecordMeta};
-use operations::{BeginImport, CreateTld, SendImportBatch};
+use operations::{
+    migration::{BeginImport, SendImportBatch},
+    tld::CreateTld,
+};
 use registry::{
     ContactId, DomainName, HostId, SvTrid,
     domain::{Domain, DomainStage, PendingCreate},

@@ -3,8 +3,13 @@
 use crate::support::{KEYS, Node, two_nodes};
 use fake_node::secret_of;
 use operations::{
-    AddUser, BoxFuture, Context, CreateTld, CreateToken, DynBackend, Operation, OperationKind,
-    OperationVisitor, PlanPolicy, PolicyPlanned, Services,
+    Context, Operation,
+    auth::AddUser,
+    billing::CreateToken,
+    dispatch::OperationVisitor,
+    operation::OperationKind,
+    shared_services::{BoxFuture, DynBackend, Services},
+    tld::{CreateTld, PlanPolicy, PolicyPlanned},
 };
 use parking_lot::Mutex;
 use registry::{
@@ -247,22 +252,23 @@ struct Fixture {
 
 /// Posts the payment B1, which gets the first invoice.
 async fn pay_in_advance(node: &Node) {
-    let seller = operations::SetSeller {
+    let seller = operations::billing::SetSeller {
         name: "Registry".into(),
         street: vec!["Quay".into()],
         city: "Delft".into(),
         country: "NL".into(),
         vat_id: Some("NL001234567B01".into()),
-        rates: vec![(operations::DateTime(Timestamp(0)), "21".into())],
+        rates: vec![(operations::values::DateTime(Timestamp(0)), "21".into())],
         vat_at_payment: true,
         ..Default::default()
     };
-    node.request::<operations::SetSeller>(json!(seller)).await;
+    node.request::<operations::billing::SetSeller>(json!(seller)).await;
     let address = json!({"street": ["Quay"], "city": "Delft", "country": "NL"});
-    node.request::<operations::UpdateRegistrar>(json!({"handle": "alpha", "address": address})).await;
-    node.request::<operations::SetAccount>(json!({"registrar": "alpha", "currency": "EUR"})).await;
+    node.request::<operations::registrar::UpdateRegistrar>(json!({"handle": "alpha", "address": address}))
+        .await;
+    node.request::<operations::billing::SetAccount>(json!({"registrar": "alpha", "currency": "EUR"})).await;
     let payment = json!({"registrar": "alpha", "amount": "121.00 EUR", "reference": "B1"});
-    node.request::<operations::PostPayment>(payment).await;
+    node.request::<operations::billing::PostPayment>(payment).await;
 }
 
 async fn fixture() -> Fixture {
@@ -273,20 +279,20 @@ async fn fixture() -> Fixture {
     .await;
     node.create_registrars(&["alpha", "beta"]).await;
     node.register("shop.example").await;
-    node.request::<operations::ReserveLabels>(
+    node.request::<operations::tld::ReserveLabels>(
         json!({"name": "example", "kind": "blocked", "labels": ["bad"]}),
     )
     .await;
     node.request::<CreateTld>(json!({"name": "thick", "model": "maximum", "roid_suffix": "Y"})).await;
     let account = json!({"tld": "thick", "url": "https://reports.invalid", "password": "secret"});
-    node.request::<operations::SetIcannAccount>(account).await;
+    node.request::<operations::duties::SetIcannAccount>(account).await;
     node.create_contact("ada-1");
     pay_in_advance(&node).await;
     let role =
         json!({"name": "support", "permissions": [Permission::UserRead.to_string()], "reason": "test"});
-    node.request::<operations::SetRole>(role).await;
+    node.request::<operations::auth::SetRole>(role).await;
     let report = json!({"category": "phishing", "names": ["shop.example"]});
-    let case = node.request::<operations::OpenDomainCase>(report).await.number;
+    let case = node.request::<operations::cases::OpenDomainCase>(report).await.number;
     node.request::<AddUser>(json!({"name": "ada", "role": "administrator"})).await;
     let code = CollectionCode::hash(&CollectionCode::format([1; 12]));
     let application = DisclosureApplication {
@@ -342,7 +348,7 @@ async fn fixture() -> Fixture {
         panic!("the policy has errors")
     };
     let window = json!({"start": "2090-01-01", "end": "2090-01-02", "systems": ["EPP"]});
-    let maintenance = node.request::<operations::ScheduleMaintenance>(window).await.id;
+    let maintenance = node.request::<operations::notices::ScheduleMaintenance>(window).await.id;
     Fixture { node, maintenance, case, plan: plan.number, token, disclosure: json!(number) }
 }
 
@@ -359,15 +365,15 @@ async fn the_catalog_asks_for_the_permissions_that_the_rules_require() {
     let ada = auth::user_by_name(&view, "ada").unwrap().unwrap();
     let context = Context::for_session(Arc::new(services), &ada, Timestamp(0), view);
     let mut actions = Actions::default();
-    operations::each_operation(&mut actions);
+    operations::catalog::each_operation(&mut actions);
     let skipped = [&WITHOUT_COMMAND[..], &NOT_REACHED, &QUERIES].concat();
     let mut differences = Vec::new();
     for (route, declared, parse) in actions.0.into_iter().filter(|(route, ..)| !skipped.contains(route)) {
         let mut required = BTreeSet::new();
         for request in requests(route, &fixture) {
             let body = complete(request, parse).to_string();
-            let mut result = operations::dispatch(context.clone(), route, body.as_bytes()).await;
-            if let Ok(operations::OperationOutput::Stream(chunks)) = &mut result {
+            let mut result = operations::dispatch::dispatch(context.clone(), route, body.as_bytes()).await;
+            if let Ok(operations::dispatch::OperationOutput::Stream(chunks)) = &mut result {
                 while chunks.recv().await.is_some() {}
             }
             match submitted.lock().take() {

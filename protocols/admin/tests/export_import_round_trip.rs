@@ -2,7 +2,10 @@
 
 use crate::support::Node;
 use escrow::{ObjectRecord, RecordKind};
-use operations::{BeginImport, CreateTld, DryRunImport, ExportRegistry, FinishImport, SendImportBatch};
+use operations::{
+    migration::{BeginImport, DryRunImport, ExportRegistry, FinishImport, SendImportBatch},
+    tld::CreateTld,
+};
 use registry::{
     Actor, Command, RegistrarId, SvTrid,
     contact::ContactRole,

@@ -1,7 +1,12 @@
 //! A batch of an import may arrive before the previous one.
 
 use crate::support::{Node, two_nodes};
-use operations::{ApiError, BeginImport, Context, CreateTld, Principal, SendImportBatch, Services, Workflow};
+use operations::{
+    ApiError, Context, Principal, Workflow,
+    migration::{BeginImport, SendImportBatch},
+    shared_services::Services,
+    tld::CreateTld,
+};
 use registry::{
     SvTridGenerator, Timestamp,
     auth::{RequestCredential, User},

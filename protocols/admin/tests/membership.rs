@@ -2,7 +2,11 @@
 
 use crate::support::Node;
 use admin::CallError;
-use operations::{AllocateNode, ApiError, ApiErrorKind, CertifyNode, NewNodeRole, RemoveNode};
+use operations::{
+    ApiError,
+    api_error::ApiErrorKind,
+    cluster::{AllocateNode, CertifyNode, NewNodeRole, RemoveNode},
+};
 
 const CLUSTER: &str = "00112233445566778899aabbccddeeff";
 

@@ -18,7 +18,7 @@ async fn docs_have_the_served_document() {
 
 #[test]
 fn every_operation_and_request_field_has_a_description() {
-    let document: Value = serde_json::from_str(operations::openapi_json()).unwrap();
+    let document: Value = serde_json::from_str(operations::openapi::openapi_json()).unwrap();
     let mut missing = Vec::new();
     let mut seen = BTreeSet::new();
     let mut pending = Vec::new();
@@ -44,7 +44,7 @@ fn every_operation_and_request_field_has_a_description() {
 
 #[test]
 fn the_words_of_a_type_are_one_enum() {
-    let document: Value = serde_json::from_str(operations::openapi_json()).unwrap();
+    let document: Value = serde_json::from_str(operations::openapi::openapi_json()).unwrap();
     let schemas = document["components"]["schemas"].as_object().unwrap();
     for (name, schema) in schemas {
         let mut choices = schema["oneOf"].as_array().into_iter().flatten();

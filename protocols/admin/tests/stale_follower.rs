@@ -1,7 +1,12 @@
 //! Whether a command changes anything is judged on the leader's state.
 
 use crate::support::{Node, two_nodes};
-use operations::{ApiError, Context, OperationOutput, Principal, Services, UpdateRegistrar, dispatch};
+use operations::{
+    ApiError, Context, Principal,
+    dispatch::{OperationOutput, dispatch},
+    registrar::UpdateRegistrar,
+    shared_services::Services,
+};
 use registry::{
     Actor, Backend, Command, Freshness, Outcome, Standalone, SvTrid, SvTridGenerator, Timestamp, Unavailable,
     WriteClient,

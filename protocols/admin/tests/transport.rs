@@ -5,7 +5,7 @@ use crate::{
     support::{Certificates, Node},
 };
 use admin::{CallError, Client, SocketError, TlsSocket, UnixSocket};
-use operations::{ApiErrorKind, ContactModel, ShowClusterStatus};
+use operations::{api_error::ApiErrorKind, cluster::ShowClusterStatus, tld::ContactModel};
 use registry::auth::Role;
 use std::{fs, os::unix::fs::PermissionsExt, path::Path, time::Duration};
 use test_support::TIMEOUT;
@@ -105,25 +105,28 @@ async fn tls_requires_a_certificate_of_the_cluster() {
 
     let client = Client::https(&url, &ours.admin()).unwrap();
     assert_eq!(
-        api_error(client.call(&operations::ListTlds {}).await).reason,
+        api_error(client.call(&operations::tld::ListTlds {}).await).reason,
         "forbidden",
         "nobody knows the certificate"
     );
     node.add_user("operator", Role::Administrator, &ours.admin());
     let written = client.call(&tld("example", ContactModel::Minimum)).await.unwrap();
     let outcome = client
-        .call(&operations::FindOutcome { svtrid: written.svtrid, since: operations::SearchStart::default() })
+        .call(&operations::audit::FindOutcome {
+            svtrid: written.svtrid,
+            since: operations::audit::SearchStart::default(),
+        })
         .await
         .unwrap();
     assert_eq!(outcome.row.unwrap().by, "operator (operator)");
 
     // A node's certificate is genuine, but gives no access as an operator.
     let as_node = Client::https(&url, &ours.node().credentials).unwrap();
-    let failed = api_error(as_node.call(&operations::ListTlds {}).await);
+    let failed = api_error(as_node.call(&operations::tld::ListTlds {}).await);
     assert_eq!((failed.kind, failed.reason.as_str()), (ApiErrorKind::Forbidden, "forbidden"));
 
     let stranger = Client::https(&url, &Certificates::new().admin()).unwrap();
-    assert!(matches!(stranger.call(&operations::ListTlds {}).await, Err(CallError::Unreachable { .. })));
+    assert!(matches!(stranger.call(&operations::tld::ListTlds {}).await, Err(CallError::Unreachable { .. })));
     for bad in ["http://127.0.0.1:1", "https://127.0.0.1", "https://127.0.0.1:x", "https://:1", "127.0.0.1:1"]
     {
         assert!(Client::https(bad, &ours.admin()).is_err(), "{bad}");
@@ -143,7 +146,7 @@ async fn idle_connections_do_not_lock_operators_out() {
     }
     node.add_user("operator", Role::ReadOnly, &ours.admin());
     let client = Client::https(&format!("https://{address}"), &ours.admin()).unwrap();
-    client.call(&operations::ListTlds {}).await.unwrap();
+    client.call(&operations::tld::ListTlds {}).await.unwrap();
 
     // One source can have 16 connections, and the others were closed at once. Had the answer waited until the silent
     // ones are cut, more would be closed.
@@ -176,7 +179,7 @@ async fn node_certificates_take_no_operator_slot() {
     }
     node.add_user("operator", Role::ReadOnly, &ours.admin());
     let client = Client::https(&format!("https://{address}"), &ours.admin()).unwrap();
-    client.call(&operations::ListTlds {}).await.unwrap();
+    client.call(&operations::tld::ListTlds {}).await.unwrap();
 
     // The oldest connection is still open, so the operator did not wait for its slot. A node is refused with an answer.
     let asking = b"POST /v1/tld.list HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2\r\n\r\n{}";
@@ -205,7 +208,7 @@ async fn stalled_stream_ends_with_an_error() {
         tokio::time::pause();
         Ok(())
     };
-    let request = operations::ExportZone { zone: "example".into() };
+    let request = operations::zone::ExportZone { zone: "example".into() };
     let error = admin::Client::socket(&path).stream(&request, collect).await.unwrap_err();
     assert!(
         matches!(&error, admin::CallError::Broken { reason, .. } if reason == "no answer in time"),

@@ -11,7 +11,7 @@ use crate::{
 };
 use axum::http::HeaderMap;
 use epp::EppService;
-use operations::Services;
+use operations::shared_services::Services;
 use parking_lot::Mutex;
 use registry::{
     Actor, DomainName, Freshness, ObjectKind, RegistrarId,

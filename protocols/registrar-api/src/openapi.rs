@@ -45,7 +45,7 @@ pub(crate) fn members(schema: &Value) -> Option<&'static Map<String, Value>> {
 }
 
 fn generate() -> Value {
-    let mut generator = operations::schema_generator();
+    let mut generator = operations::openapi::schema_generator();
     let mut paths = json!({});
     let mut results = Vec::new();
     let mut patches = Vec::new();

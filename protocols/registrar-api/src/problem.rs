@@ -1,7 +1,7 @@
 //! Errors, as problem documents (RFC 9457).
 
 use axum::http::StatusCode;
-use operations::{ApiError, ApiErrorKind};
+use operations::{ApiError, api_error::ApiErrorKind};
 use registry::{
     Refusal, RuleError, SvTrid, Unavailable, contact::ContactDataError, crypto::seal::SealError,
     types::value_limits::ValueField,

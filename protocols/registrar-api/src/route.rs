@@ -2,7 +2,7 @@
 
 use crate::{call::Call, entity_tag::EntityTag, problem::Problem, request::Input, server::PREFIX};
 use axum::http::Method;
-use operations::BoxFuture;
+use operations::shared_services::BoxFuture;
 use registry::{ObjectKind, RegistrarId, auth::Permission, engine::journal::JournalKey};
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};

@@ -18,7 +18,7 @@ use axum::{
 };
 use epp::EppService;
 use net::{Service, metrics::ResponseMetrics};
-use operations::Services;
+use operations::shared_services::Services;
 use parking_lot::Mutex;
 use registry::{
     Freshness, RegistrarId, SvTrid,

@@ -198,6 +198,11 @@ mod tests {
     }
 
     #[test]
+    fn formats_rates_without_trailing_zeros() {
+        assert_eq!([2100, 950, 1025, 0].map(format_rate), ["21 %", "9.5 %", "10.25 %", "0 %"]);
+    }
+
+    #[test]
     fn amounts_have_the_decimals_of_their_currency() {
         for (code, units, text) in [
             ("EUR", 1200, "12.00"),

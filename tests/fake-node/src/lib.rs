@@ -5,9 +5,14 @@
 use async_trait::async_trait;
 use command_log::{CommandPage, CommandSearch};
 use operations::{
-    BackupStatus, ClusterMembership, ClusterStatus, ControlError, DateTime, DigestReport, DrillKind,
-    DrillReport, ElectionRecord, JobView, MemberDigest, MemberStatus, Milestone, NodeControl, NodeKeys,
-    SecondaryView,
+    NodeControl,
+    cluster::{
+        BackupStatus, ClusterMembership, ClusterStatus, DigestReport, DrillKind, DrillReport, JobView,
+        MemberDigest, MemberStatus, Milestone,
+    },
+    node_control::{ControlError, ElectionRecord, NodeKeys},
+    values::DateTime,
+    zone::SecondaryView,
 };
 use parking_lot::Mutex;
 use registry::{
@@ -43,7 +48,7 @@ pub struct FakeNode {
     pub command_log: Option<LogSearcher>,
     pub mail_server: Option<String>,
     pub has_resolver: bool,
-    pub load: operations::ClusterLoad,
+    pub load: operations::node_control::ClusterLoad,
     /// A node without any serves no zones.
     pub secondaries: Vec<SecondaryView>,
     pub is_edge: bool,
@@ -98,9 +103,13 @@ impl NodeControl for FakeNode {
     }
 
     /// Only this node reports: a voter without backups and mail.
-    async fn observe(&self, cluster: &ClusterStatus, _is_requested: bool) -> operations::Observations {
-        let own = operations::NodeObservation { is_voter: true, ..Default::default() };
-        operations::Observations { nodes: [(cluster.node, own)].into(), ..Default::default() }
+    async fn observe(
+        &self,
+        cluster: &ClusterStatus,
+        _is_requested: bool,
+    ) -> operations::doctor::Observations {
+        let own = operations::doctor::NodeObservation { is_voter: true, ..Default::default() };
+        operations::doctor::Observations { nodes: [(cluster.node, own)].into(), ..Default::default() }
     }
 
     async fn membership(&self) -> ClusterMembership {
@@ -146,7 +155,10 @@ impl NodeControl for FakeNode {
         (self.jobs.clone(), self.silent_nodes.clone())
     }
 
-    async fn registrar_load(&self, _only: Option<registry::RegistrarId>) -> operations::ClusterLoad {
+    async fn registrar_load(
+        &self,
+        _only: Option<registry::RegistrarId>,
+    ) -> operations::node_control::ClusterLoad {
         self.load.clone()
     }
 
@@ -206,7 +218,7 @@ impl NodeControl for FakeNode {
             passed: true,
             moments: vec![Milestone { what: "the fault begins".into(), at_ms: Some(1012) }],
             pace: vec![7, 0, 9],
-            nodes: self.members().iter().map(operations::DrillNodeReport::of).collect(),
+            nodes: self.members().iter().map(operations::cluster::DrillNodeReport::of).collect(),
             ..DrillReport::default()
         };
         *self.last_drill.lock() = Some(report.clone());

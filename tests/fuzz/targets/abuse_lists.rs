@@ -3,7 +3,11 @@
 #![no_main]
 #![allow(clippy::disallowed_methods, reason = "libFuzzer's macro writes a file")]
 
-use operations::{FeedScanner, ListKind, NameList, defang, defang_text, parse_transfer_list};
+use operations::{
+    cases::{FeedScanner, defang, defang_text},
+    domain::parse_transfer_list,
+    values::{ListKind, NameList},
+};
 
 libfuzzer_sys::fuzz_target!(|input: &[u8]| {
     let view = storage::Store::memory(registry::engine::tables::ALL).view();

@@ -3,7 +3,7 @@
 #![no_main]
 #![allow(clippy::disallowed_methods, reason = "libFuzzer's macro writes a file")]
 
-use operations::{NameServerSoftware, ServerFileChange};
+use operations::zone::{NameServerSoftware, ServerFileChange};
 
 libfuzzer_sys::fuzz_target!(|text: &str| {
     let change = ServerFileChange::between(text, text, NameServerSoftware::Knot);

@@ -7,7 +7,7 @@
 mod support;
 
 use admin::CallError;
-use operations::{ApplyPolicy, PlanPolicy, PolicyPlanned};
+use operations::tld::{ApplyPolicy, PlanPolicy, PolicyPlanned};
 use serde_json::json;
 use std::{collections::BTreeMap, sync::LazyLock};
 use support::Node;

@@ -53,8 +53,12 @@ fn workbook(input: &[u8]) -> Option<Vec<u8>> {
 }
 
 fn read_value(text: &str) {
-    if let Ok(price) = operations::parse_auction_price(text, "") {
-        assert_eq!(operations::parse_auction_price(&price.to_string(), "").ok(), Some(price), "{text:?}");
+    if let Ok(price) = operations::launch::parse_auction_price(text, "") {
+        assert_eq!(
+            operations::launch::parse_auction_price(&price.to_string(), "").ok(),
+            Some(price),
+            "{text:?}"
+        );
     }
     if let Ok(time) = spreadsheet::parse_time(text)
         && let Ok(again) = spreadsheet::parse_time(&time.to_string())

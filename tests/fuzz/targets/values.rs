@@ -28,7 +28,7 @@ libfuzzer_sys::fuzz_target!(|input: &[u8]| {
         let read = |path: &Path| Some(if path.starts_with("/sys") { limit } else { others }.to_owned());
         let _ = config::memory_mib_from_files(&read);
     }
-    drop(text.parse::<operations::PolicyExample>());
+    drop(text.parse::<operations::tld::PolicyExample>());
     if let Ok(span) = text.parse::<TimeSpan>() {
         let now = Timestamp(1_800_000_000_000);
         assert!(now.before(span).is_none_or(|at| at <= now));
@@ -38,8 +38,11 @@ libfuzzer_sys::fuzz_target!(|input: &[u8]| {
     let name = idn::pasted_name(text);
     assert_eq!(idn::pasted_name(&name), name);
     let config = config::WebhooksConfig::default();
-    if let Ok(target) = operations::WebhookTarget::parse(text, &config) {
-        assert_eq!(operations::WebhookTarget::parse(target.url.as_str(), &config).unwrap().url, target.url);
+    if let Ok(target) = operations::webhook::WebhookTarget::parse(text, &config) {
+        assert_eq!(
+            operations::webhook::WebhookTarget::parse(target.url.as_str(), &config).unwrap().url,
+            target.url
+        );
     }
     if let Some(key) = registry::webhook::event::parse_id(text) {
         assert_eq!(registry::webhook::event::id_text(key), text);
@@ -71,20 +74,20 @@ fn read_as_log_search(text: &str) {
     if let Ok(cursor) = text.parse::<command_log::Position>() {
         assert_eq!(cursor.to_string().parse::<command_log::Position>(), Ok(cursor));
     }
-    let _ = operations::parse_time(text);
+    let _ = operations::values::parse_time(text);
 
     let mut words = Vec::from_iter(text.split_whitespace());
     let count = words.len();
-    let period = operations::take_period(&mut words, Timestamp(1_800_000_000_000));
+    let period = operations::audit::take_period(&mut words, Timestamp(1_800_000_000_000));
     assert_eq!(period.is_some(), words.len() < count);
     assert!(period.is_none_or(|period| period.start < period.end));
 }
 
 fn read_as_billing_value(text: &str) {
-    if let Some(period) = operations::TaxPeriod::parse(text) {
-        assert_eq!(operations::TaxPeriod::parse(&period.to_string()), Some(period));
+    if let Some(period) = operations::values::TaxPeriod::parse(text) {
+        assert_eq!(operations::values::TaxPeriod::parse(&period.to_string()), Some(period));
     }
-    let _ = operations::parse_day(text, None);
+    let _ = operations::values::parse_day(text, None);
 
     let number = BankAccount::normalize_number(text);
     assert_eq!(BankAccount::normalize_number(&number), number);

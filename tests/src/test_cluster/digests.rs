@@ -1,7 +1,7 @@
 //! Compares the states of a cluster's members.
 
 use super::TestCluster;
-use operations::{DigestReport, MemberDigest};
+use operations::cluster::{DigestReport, MemberDigest};
 
 /// The remark for a member that got the checkpoint as part of a snapshot.
 const CAME_IN_SNAPSHOT: &str = "the entry came to it before it could record";

@@ -37,7 +37,7 @@ const ADMIN: &str = "namingo-admin --data-dir data/cluster";
 /// What `doctor` says about the backups, with a line such as `ok backup: MESSAGE STEP` for each finding.
 fn backup_findings(deployment: &Deployment, admin: &str) -> String {
     let (_, output) = deployment.shell(&format!("{admin} doctor --json"));
-    let Ok(report) = serde_json::from_str::<operations::DoctorReport>(&output) else { return output };
+    let Ok(report) = serde_json::from_str::<operations::doctor::DoctorReport>(&output) else { return output };
     // A test has only one disk.
     let findings = report
         .findings

@@ -9,7 +9,7 @@ const RESTORE: &str = "namingo-admin backup restore --from data/backup";
 
 fn finding(deployment: &Deployment, check: &str) -> String {
     let (_, output) = deployment.shell(&format!("{ADMIN} doctor --json"));
-    let report: operations::DoctorReport = serde_json::from_str(&output).expect(&output);
+    let report: operations::doctor::DoctorReport = serde_json::from_str(&output).expect(&output);
     let found = report.findings.into_iter().find(|finding| finding.check == check).unwrap();
     format!("{}: {}", found.state(), found.message)
 }

@@ -131,7 +131,7 @@ fn a_token_of_staff_waits_for_approval_and_can_be_revoked_with_its_maker() {
 #[ignore = "system test: run with tests/run --all"]
 fn a_signature_has_the_known_value() {
     let secret = std::array::from_fn(|index| u8::try_from(index).unwrap());
-    let header = operations::signature_header(&[secret], "evt_7_0_1", 1_803_902_400, "{}");
+    let header = operations::webhook::signature_header(&[secret], "evt_7_0_1", 1_803_902_400, "{}");
     assert_eq!(header, "v1,EkSu4sa9pISAVC/kKR9TgqWBRMiAZIwBpdLcvWkz4kw=");
 }
 
@@ -139,7 +139,8 @@ fn a_signature_has_the_known_value() {
 #[test]
 #[ignore = "system test: run with tests/run --all"]
 fn by_default_a_webhook_needs_https_and_a_global_address() {
-    use operations::{WebhookTarget, WebhookUrlError::*, WebhooksConfig};
+    use config::WebhooksConfig;
+    use operations::webhook::{WebhookTarget, WebhookUrlError::*};
     for (url, expected) in [
         ("https://hooks.example/in", None),
         ("hooks.example", Some(Syntax)),

@@ -1,7 +1,7 @@
 //! `data check` and `data repair` on real nodes that all have the same wrong rows.
 
 use crate::doctor::expect;
-use operations::DataStatus;
+use operations::integrity::DataStatus;
 use registry::{DomainName, engine::tables};
 use std::sync::Arc;
 use storage::{DirDisk, RawKey, Read, Store, StoreOptions, Tx};

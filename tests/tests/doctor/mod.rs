@@ -7,7 +7,7 @@ mod gtld;
 mod registry_data;
 
 use crate::dnssec::servers::wait_for;
-use operations::{DoctorFinding, DoctorReport, FindingStatus};
+use operations::doctor::{DoctorFinding, DoctorReport, FindingStatus};
 use tests::test_cluster::TestCluster;
 
 fn doctor(registry: &TestCluster) -> Result<DoctorReport, String> {

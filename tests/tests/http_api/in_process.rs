@@ -3,7 +3,7 @@
 use crate::fixture::{Fixture, operator};
 use axum::{body::Body, http::Request};
 use fake_node::FakeNode;
-use operations::Services;
+use operations::shared_services::Services;
 use parking_lot::Mutex;
 use registrar_api::{Connection, PREFIX, RegistrarApi};
 use registry::{

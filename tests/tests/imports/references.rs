@@ -1,7 +1,7 @@
 //! Importing into a registry that is not empty: a reference leads to the object in the files, and to no other.
 
 use super::{CONTACTS, Fixture, assert_has, noted};
-use operations::ImportView;
+use operations::migration::ImportView;
 use serde_json::Value;
 use std::{
     collections::BTreeSet,

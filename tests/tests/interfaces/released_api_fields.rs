@@ -6,7 +6,7 @@ use super::{
     example_value_generator::{STRINGS, TIME, examples},
     is_in, list_json_fields,
 };
-use operations::{ApiError, Operation, OperationVisitor};
+use operations::{ApiError, Operation, dispatch::OperationVisitor};
 use serde::{Serialize, de::DeserializeOwned};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
@@ -25,7 +25,7 @@ pub struct Api {
 impl Api {
     pub fn describe() -> Api {
         let mut api = Api::default();
-        operations::each_operation(&mut api);
+        operations::catalog::each_operation(&mut api);
         api.add::<ApiError>("failure reply");
         api
     }
@@ -79,7 +79,7 @@ fn flattened(name: &str) -> Option<Value> {
             "number": 1, "verb": text, "object": text, "by": text, "reason": text, "requested": TIME,
             "until": TIME, "state": text, "decided_by": text, "decided": TIME,
             "objects": [{"object": text, "changes": [{"field": text, "before": text, "after": text}]}],
-            "policy": [examples::<operations::PolicyChange>().unwrap()[0]],
+            "policy": [examples::<operations::tld::PolicyChange>().unwrap()[0]],
             "thoughts": [text], "effects": [text], "obstacle": text,
         })),
         _ => None,

@@ -44,7 +44,7 @@ fn fields(request: &Value) -> String {
 #[test]
 #[ignore = "system test: run with tests/run --all"]
 fn admin_api_reference_is_current() {
-    let document: Value = serde_json::from_str(operations::openapi_json()).unwrap();
+    let document: Value = serde_json::from_str(operations::openapi::openapi_json()).unwrap();
     let section = |(path, item): (&String, &Value)| {
         let operation = &item["post"];
         let request = referenced(&operation["requestBody"]["content"]["application/json"]["schema"]);

@@ -1,7 +1,7 @@
 //! The tables of the SQLite report.
 
 use super::{Page, code, table};
-use operations::{REPORT_TABLES, ReportColumn};
+use operations::reports::{REPORT_TABLES, ReportColumn};
 use registry::reports::LifecycleEventKind;
 
 fn row(column: &ReportColumn) -> [String; 3] {

@@ -7,8 +7,10 @@ use crate::scenarios_over_epp::{
 use admin::{CallError, Client};
 use config::paths::admin_socket;
 use operations::{
-    AdvanceClock, ApplyPolicy, DeleteDomain, MoveDomain, Operation, PlanPolicy, PolicyApplied, PolicyPlanned,
-    UpdateDomain,
+    Operation,
+    cluster::AdvanceClock,
+    domain::{DeleteDomain, MoveDomain, UpdateDomain},
+    tld::{ApplyPolicy, PlanPolicy, PolicyApplied, PolicyPlanned},
 };
 use registry::Timestamp;
 use std::collections::BTreeMap;

@@ -1,7 +1,7 @@
 //! A rolling upgrade from the real programs of the last release, under writes, with a distant standby and edge.
 //! Its backups then restore the states before and after the new feature level.
 
-use operations::DigestReport;
+use operations::cluster::DigestReport;
 use registry::engine::feature_level::NEWEST;
 use serde_json::Value;
 use std::time::Duration;

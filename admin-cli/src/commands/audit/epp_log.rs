@@ -11,7 +11,11 @@ use crate::{
 };
 use admin::{CallError, Client};
 use clap::Subcommand;
-use operations::{ApiError, ApiErrorKind, EppLogPage, LoggedCommand, SearchEppLog};
+use operations::{
+    ApiError,
+    api_error::ApiErrorKind,
+    audit::{EppLogPage, LoggedCommand, SearchEppLog},
+};
 use registry::SvTrid;
 
 /// How many commands are listed without `--limit`, except in an export.

@@ -11,8 +11,12 @@ use crate::{
 use admin::Client;
 use clap::{Args, Subcommand};
 use operations::{
-    DateTime, FieldChangeView, HistoryAction, HistoryEntryView, HistoryObjectKind, PastStateView,
-    RevealContact, RevealContactAsOf, ShowAsOf, ShowHistory,
+    audit::{
+        FieldChangeView, HistoryAction, HistoryEntryView, HistoryObjectKind, PastStateView,
+        RevealContactAsOf, ShowAsOf, ShowHistory,
+    },
+    contact::RevealContact,
+    values::DateTime,
 };
 use std::fmt::Write;
 

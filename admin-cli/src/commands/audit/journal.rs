@@ -8,7 +8,7 @@ use crate::{
     target_node::TargetNode,
 };
 use clap::Args;
-use operations::{JournalCursor, JournalRowView, JournalView, PositionedJournalRow, SearchJournal};
+use operations::audit::{JournalCursor, JournalRowView, JournalView, PositionedJournalRow, SearchJournal};
 
 /// How many rows are listed without `--limit`.
 const LIMIT_DEFAULT: usize = 20;

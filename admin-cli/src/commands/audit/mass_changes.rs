@@ -8,7 +8,7 @@ use crate::{
     target_node::TargetNode,
 };
 use clap::Subcommand;
-use operations::{AlarmView, CloseAlarm, ListAlarms};
+use operations::audit::{AlarmView, CloseAlarm, ListAlarms};
 
 const HEADING: [&str; 4] = ["REGISTRAR", "SINCE", "STATE", "CHANGES"];
 

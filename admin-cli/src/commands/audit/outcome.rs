@@ -9,7 +9,7 @@ use crate::{
     target_node::TargetNode,
 };
 use clap::Args;
-use operations::{FindOutcome, OutcomeView};
+use operations::audit::{FindOutcome, OutcomeView};
 
 /// Find the outcome of a command whose response was lost.
 ///

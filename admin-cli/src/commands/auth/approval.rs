@@ -12,8 +12,11 @@ use crate::{
 use admin::Client;
 use clap::Subcommand;
 use operations::{
-    APPROVALS_LISTED_MAX, ApprovalDetails, ApprovalView, GrantApproval, ListApprovals, ObjectChange,
-    RejectApproval, SetApprovalSettings, ShowApproval, ShowApprovalSettings,
+    auth::{
+        APPROVALS_LISTED_MAX, ApprovalDetails, ApprovalView, GrantApproval, ListApprovals, RejectApproval,
+        SetApprovalSettings, ShowApproval, ShowApprovalSettings,
+    },
+    comparison::ObjectChange,
 };
 
 #[derive(Debug, Subcommand)]
@@ -99,7 +102,7 @@ fn author(pending: &ApprovalView) -> String {
 fn render(pending: &ApprovalDetails) -> String {
     let approval = &pending.approval;
     let lines = |object: &ObjectChange| {
-        let line = |change: &operations::FieldChangeView| format!("{}: {change}", object.object);
+        let line = |change: &operations::audit::FieldChangeView| format!("{}: {change}", object.object);
         let is_below = |field: &str| pending.policy.iter().any(|change| change.key == field);
         object.changes.iter().filter(|change| !is_below(&change.field)).map(line).collect::<Vec<_>>()
     };
@@ -115,7 +118,7 @@ fn render(pending: &ApprovalDetails) -> String {
         .with_optional("decided", approval.decided)
         .with_optional("because", approval.decision_reason.as_ref())
         .with_each("would change", pending.objects.iter().flat_map(lines))
-        .with_each("would", operations::effects_beyond(&pending.effects, &pending.objects))
+        .with_each("would", operations::comparison::effects_beyond(&pending.effects, &pending.objects))
         .with_each("summary", pending.summary.iter())
         .with_optional("but", pending.obstacle.as_ref())
         .text();

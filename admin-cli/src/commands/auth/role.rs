@@ -8,7 +8,7 @@ use crate::{
     target_node::TargetNode,
 };
 use clap::Subcommand;
-use operations::{ListRoles, ResetRole, RoleView, SetRole};
+use operations::auth::{ListRoles, ResetRole, RoleView, SetRole};
 
 const HEADING: [&str; 3] = ["ROLE", "FOR", "PERMISSIONS"];
 

@@ -18,9 +18,12 @@ use admin::CallError;
 use clap::{Args, Subcommand};
 use config::{PendingUserCertificate, command_hint};
 use operations::{
-    AddUser, HistoryObjectKind, InviteUser, KnownCredentialView, ListKnownCredentials, ListUsers, RemoveUser,
-    ResumeUser, Secret, SetUserCredentials, SetUserEmail, ShowInvitation, ShowUser, SuspendUser, UpdateUser,
-    UserView,
+    audit::HistoryObjectKind,
+    auth::{
+        AddUser, InviteUser, KnownCredentialView, ListKnownCredentials, ListUsers, RemoveUser, ResumeUser,
+        SetUserCredentials, SetUserEmail, ShowInvitation, ShowUser, SuspendUser, UpdateUser, UserView,
+    },
+    values::Secret,
 };
 use registry::{
     Refusal, Timestamp,
@@ -324,7 +327,7 @@ async fn show_invitation(target: &TargetNode, request: &ShowInvitation) -> Resul
     CommandOutput::new(&reply, render_invitation(&request.name, &reply))
 }
 
-pub fn render_invitation(user: &str, reply: &operations::InvitationView) -> String {
+pub fn render_invitation(user: &str, reply: &operations::auth::InvitationView) -> String {
     let panel = reply.panel.as_deref().unwrap_or("https://PANEL");
     KeyValues::default()
         .with("invited", user)
@@ -399,7 +402,7 @@ fn row(user: &UserView) -> [String; 8] {
 }
 
 pub async fn whoami(target: &TargetNode) -> Result<CommandOutput, CliError> {
-    let caller = target.client()?.call(&operations::ShowCaller {}).await?;
+    let caller = target.client()?.call(&operations::auth::ShowCaller {}).await?;
     let owner = || format!("{}: no user, with every permission", caller.actor);
     CommandOutput::new(&caller, caller.user.as_ref().map_or_else(owner, render))
 }

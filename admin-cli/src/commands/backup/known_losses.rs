@@ -3,7 +3,10 @@
 
 use crate::target_node::TargetNode;
 use config::ClusterFile;
-use operations::{DoctorFinding, RunDoctor, ShowClusterStatus};
+use operations::{
+    cluster::ShowClusterStatus,
+    doctor::{DoctorFinding, RunDoctor},
+};
 use std::time::Duration;
 use tokio::time::timeout;
 

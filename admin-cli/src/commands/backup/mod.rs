@@ -25,7 +25,10 @@ use backup::{
 };
 use clap::{Args, Subcommand};
 use config::{ClusterFile, InstalledService, NodeBundle, command_hint::quote};
-use operations::{BackupStatus, BackupView, CreateBackup, DateTime, ShowBackupStatus};
+use operations::{
+    cluster::{BackupStatus, BackupView, CreateBackup, ShowBackupStatus},
+    values::DateTime,
+};
 use parking_lot::Mutex;
 use registry::{DAY_MS, MINUTE_MS, Timestamp};
 use restore_loss::RestoreLossReport;

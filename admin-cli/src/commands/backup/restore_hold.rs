@@ -6,7 +6,10 @@ use crate::{
 };
 use clap::Subcommand;
 use config::command_hint;
-use operations::{DiscardHeldEffects, JobsStatus, RaiseInvoiceNumber, ResumeJobs, ShowJobs};
+use operations::{
+    billing::RaiseInvoiceNumber,
+    cluster::{DiscardHeldEffects, JobsStatus, ResumeJobs, ShowJobs},
+};
 
 #[derive(Debug, Subcommand)]
 pub enum RestoreHoldCommand {

@@ -11,7 +11,7 @@ use crate::{
 use admin::Client;
 use clap::Subcommand;
 use config::command_hint;
-use operations::{CreateToken, ListTokens, RemoveToken, TokenView};
+use operations::billing::{CreateToken, ListTokens, RemoveToken, TokenView};
 
 #[derive(Debug, Subcommand)]
 pub enum TokenCommand {

@@ -11,7 +11,7 @@ use crate::{
 use admin::{CallError, Client};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use clap::Args;
-use operations::{BankTransactionStatus, BankTransactionView, CsvChoices, ImportStatement};
+use operations::billing::{BankTransactionStatus, BankTransactionView, CsvChoices, ImportStatement};
 use std::path::PathBuf;
 
 #[derive(Debug, Args)]

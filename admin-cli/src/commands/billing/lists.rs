@@ -8,8 +8,11 @@ use crate::output::{
 };
 use admin::Client;
 use operations::{
-    AccountView, INVOICES_LISTED_MAX, InvoiceDocument, InvoiceView, ListAccounts, ListBankTransactions,
-    ListInvoices, Open, ShowInvoice, TRANSACTIONS_LISTED_MAX,
+    billing::{
+        AccountView, INVOICES_LISTED_MAX, InvoiceDocument, InvoiceView, ListAccounts, ListBankTransactions,
+        ListInvoices, ShowInvoice, TRANSACTIONS_LISTED_MAX,
+    },
+    values::Open,
 };
 use registry::billing::TaxTreatment;
 

@@ -22,10 +22,14 @@ use crate::{
 use admin::Client;
 use clap::{Args, Subcommand};
 use operations::{
-    AcceptStatement, AssignTransaction, CloseAccount, CorrectInvoice, DateTime, EntryView, ExportTax,
-    IgnoreTransaction, ListAccounts, ListBankTransactions, ListInvoices, PostEntry, PostPayment,
-    RemindInvoice, ReversePayment, SetAccount, SetBillingProfile, ShowBillingSummary, ShowInvoice,
-    ShowInvoicePdf, ShowReport, ShowStatement,
+    billing::{
+        AcceptStatement, AssignTransaction, CloseAccount, CorrectInvoice, EntryView, IgnoreTransaction,
+        ListAccounts, ListBankTransactions, ListInvoices, PostEntry, PostPayment, RemindInvoice,
+        ReversePayment, SetAccount, SetBillingProfile, ShowBillingSummary, ShowInvoice, ShowInvoicePdf,
+        ShowReport, ShowStatement,
+    },
+    reports::ExportTax,
+    values::DateTime,
 };
 use seller_details::SellerArgs;
 use std::path::PathBuf;

@@ -14,8 +14,11 @@ use admin::Client;
 use clap::Args;
 use config::command_hint;
 use operations::{
-    CloseMonth, Conversion, ExportTax, LatePaymentView, MonthReconciled, ReconcileMonth, ShowReport,
-    StreamReconciliation, TAX_COLUMNS, TaxRowView,
+    billing::{
+        CloseMonth, Conversion, LatePaymentView, MonthReconciled, ReconcileMonth, ShowReport,
+        StreamReconciliation,
+    },
+    reports::{ExportTax, TAX_COLUMNS, TaxRowView},
 };
 use std::fmt::Write;
 

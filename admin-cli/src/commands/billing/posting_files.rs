@@ -10,8 +10,10 @@ use crate::{
 use admin::{CallError, Client};
 use decoding::Encoding;
 use operations::{
-    ApiErrorKind, CheckPayments, DryRunReport, EntryPosted, NewEntry, PostEntries, PostPayment,
-    label_list_columns,
+    api_error::ApiErrorKind,
+    billing::{CheckPayments, EntryPosted, NewEntry, PostEntries, PostPayment},
+    dry_run::DryRunReport,
+    tld::label_list_columns,
 };
 use registry::billing::{Currency, Money};
 use spreadsheet::{ColumnSpec, DateOrder, NoticeEffect, TableLayout, TableNotice, TableRow, same_word};
@@ -83,7 +85,7 @@ fn parse_row(file: &Path, row: &TableRow) -> Result<Option<(String, Money)>, Row
             false => RowError::UnknownCurrency(code.to_owned()),
         }
     })?;
-    let units = operations::parse_units(amount, currency)?;
+    let units = operations::billing::parse_units(amount, currency)?;
     Ok(Some((registrar.to_owned(), Money { units, currency })))
 }
 
@@ -110,7 +112,7 @@ fn read_payments(
             return Err(RowError::TruncatedReference(reference));
         }
         let first = *seen
-            .entry((money.currency, operations::normalize_bank_reference::normalize(&reference)))
+            .entry((money.currency, operations::billing::normalize_bank_reference::normalize(&reference)))
             .or_insert(row.line);
         if first != row.line {
             return Err(RowError::DuplicateReference { reference, first });
@@ -128,7 +130,7 @@ fn parse_day(text: &str, order: Option<DateOrder>) -> Result<Option<String>, Row
     if !text.contains(|c: char| c.is_ascii_digit()) {
         return Err(RowError::SplitReference(text.to_owned()));
     }
-    Ok(Some(operations::parse_day(text, order)?.date()))
+    Ok(Some(operations::values::parse_day(text, order)?.date()))
 }
 
 /// Asks the node whether it would refuse any of the payments.

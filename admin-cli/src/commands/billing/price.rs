@@ -10,7 +10,7 @@ use crate::{
 };
 use admin::Client;
 use clap::Subcommand;
-use operations::{ExportPolicy, ListTlds, read_policy};
+use operations::tld::{ExportPolicy, ListTlds, read_policy};
 use registry::{
     billing::{Currency, Price, PriceRow, PriceScope, PricedCommand, STANDARD},
     tld::Policy,

@@ -11,7 +11,7 @@ use crate::{
     target_node::TargetNode,
 };
 use clap::Subcommand;
-use operations::service_name;
+use operations::domain::service_name;
 use registry::{
     Timestamp,
     billing::{Discount, Money, Promotion},

@@ -6,7 +6,10 @@ use crate::output::{
 };
 use admin::Client;
 use clap::Args;
-use operations::{BankAccountView, DateTime, SetSeller, ShowSeller};
+use operations::{
+    billing::{BankAccountView, SetSeller, ShowSeller},
+    values::DateTime,
+};
 
 #[derive(Debug, Default, PartialEq, Eq, Args)]
 pub struct SellerArgs {

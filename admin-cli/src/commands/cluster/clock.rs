@@ -6,7 +6,7 @@ use crate::{
 };
 use clap::Subcommand;
 use config::command_hint;
-use operations::{AcceptClock, AdvanceClock, ClockView, ShowClock};
+use operations::cluster::{AcceptClock, AdvanceClock, ClockView, ShowClock};
 
 #[derive(Debug, Subcommand)]
 pub enum ClockCommand {

@@ -9,7 +9,10 @@ use crate::{
     target_node::TargetNode,
 };
 use clap::Subcommand;
-use operations::{DateTime, JobView, JobsStatus, ShowJobs};
+use operations::{
+    cluster::{JobView, JobsStatus, ShowJobs},
+    values::DateTime,
+};
 
 #[derive(Debug, Subcommand)]
 pub enum JobsCommand {

@@ -17,7 +17,10 @@ use config::{
     import_keys, paths,
 };
 use data_encoding::HEXLOWER;
-use operations::{ApiErrorKind, KeysView, ListKeys, SetRecoveryKey};
+use operations::{
+    api_error::ApiErrorKind,
+    cluster::{KeysView, ListKeys, SetRecoveryKey},
+};
 use serde::Serialize;
 use std::{
     fmt::Write,

@@ -4,7 +4,7 @@ use crate::{
     commands::cluster::membership::call_any_node, output::result::CliError, target_node::TargetNode,
 };
 use config::{ClusterFile, ConfiguredRole, Host, NodeAddress, join::is_prepared};
-use operations::{MemberStatus, ShowClusterStatus};
+use operations::cluster::{MemberStatus, ShowClusterStatus};
 
 pub struct KnownNode {
     pub id: u64,

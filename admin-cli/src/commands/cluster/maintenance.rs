@@ -6,7 +6,7 @@ use crate::{
     target_node::TargetNode,
 };
 use config::command_hint;
-use operations::{ClusterStatus, DrainStatus, MemberState, NodeProblem, as_sentence};
+use operations::cluster::{ClusterStatus, DrainStatus, MemberState, NodeProblem, as_sentence};
 use registry::cluster::quorum::{QuorumObstacle, VoterChange};
 use serde::Serialize;
 use std::fmt::Write;
@@ -132,7 +132,7 @@ pub fn render_drain(status: &DrainStatus) -> Result<CommandOutput, CliError> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use operations::{ConsensusReport, DiskState, NodeHealth};
+    use operations::cluster::{ConsensusReport, DiskState, NodeHealth};
 
     #[test]
     fn a_stop_that_leaves_only_drained_voters_is_safe_with_a_warning() {

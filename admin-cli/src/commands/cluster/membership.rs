@@ -14,7 +14,10 @@ use config::{
     AddedNode, CertificateRenewal, CertificateSource, ClusterFile, HttpsConfig, NodeAddress, NodeAddresses,
     NodeSection, PendingNode, ProvisionError,
 };
-use operations::{AllocateNode, CertifyNode, NewNodeRole, NodeAllocated, Operation, RemoveNode};
+use operations::{
+    Operation,
+    cluster::{AllocateNode, CertifyNode, NewNodeRole, NodeAllocated, RemoveNode},
+};
 use serde::Serialize;
 use std::{
     net::SocketAddr,

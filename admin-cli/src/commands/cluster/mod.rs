@@ -25,7 +25,7 @@ use crate::{
 };
 use clap::Subcommand;
 use config::{ClusterFile, InitializedCluster};
-use operations::{DrainNode, RemoveNode, TransferLeader, UndrainNode};
+use operations::cluster::{DrainNode, RemoveNode, TransferLeader, UndrainNode};
 use recover::RecoverArgs;
 use replace_node::ReplaceNodeArgs;
 use serde::Serialize;

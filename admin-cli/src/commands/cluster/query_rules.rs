@@ -10,7 +10,7 @@ use crate::{
 };
 use admin::Client;
 use clap::Subcommand;
-use operations::{AddQueryRule, ListQueryRules, QueryRuleView, RemoveQueryRule, parse_rule_network};
+use operations::cluster::{AddQueryRule, ListQueryRules, QueryRuleView, RemoveQueryRule, parse_rule_network};
 
 #[derive(Debug, Subcommand)]
 pub enum QueryRuleCommand {

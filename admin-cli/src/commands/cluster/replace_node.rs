@@ -15,8 +15,11 @@ use config::{
     command_hint::{self, quote},
 };
 use operations::{
-    AllocateNode, ApiError, ApiErrorKind, ClusterStatus, EpochStageKind, ListKeys, RemoveNode,
-    ShowClusterStatus, TransferLeader,
+    ApiError,
+    api_error::ApiErrorKind,
+    cluster::{
+        AllocateNode, ClusterStatus, EpochStageKind, ListKeys, RemoveNode, ShowClusterStatus, TransferLeader,
+    },
 };
 use registry::{cluster::node::NodeRole, crypto::keys::KeyFingerprint};
 use serde::Serialize;

@@ -11,7 +11,7 @@ use crate::{
 };
 use clap::Subcommand;
 use config::command_hint;
-use operations::{EpochStageKind, EpochView, KeysView, ListKeys, RetireKey, RotateKey};
+use operations::cluster::{EpochStageKind, EpochView, KeysView, ListKeys, RetireKey, RotateKey};
 use std::{fmt::Write, path::PathBuf};
 
 #[derive(Debug, Subcommand)]

@@ -8,7 +8,7 @@ use crate::{
     target_node::TargetNode,
 };
 use clap::Subcommand;
-use operations::{PublicSettingsView, ShowPublicSettings, UpdatePublicSettings};
+use operations::cluster::{PublicSettingsView, ShowPublicSettings, UpdatePublicSettings};
 
 #[derive(Debug, Subcommand)]
 pub enum SettingsCommand {

@@ -9,7 +9,7 @@ use crate::{
     target_node::TargetNode,
 };
 use config::command_hint;
-use operations::{
+use operations::cluster::{
     AwaitedNode, ClusterStatus, CompareDigests, DigestReport, MemberDigest, MemberState, MemberStatus,
     ShowClusterStatus,
 };
@@ -273,7 +273,12 @@ mod tests {
 
     #[test]
     fn the_status_shows_a_build_of_indexes() {
-        let build = operations::IndexBuildStatus { table: "host".into(), position: 4, tables: 8, rows: 7000 };
+        let build = operations::cluster::IndexBuildStatus {
+            table: "host".into(),
+            position: 4,
+            tables: 8,
+            rows: 7000,
+        };
         let status = ClusterStatus { index_build: Some(build), ..ClusterStatus::default() };
         assert!(
             render_status(&status)

@@ -8,7 +8,7 @@ use crate::{
     },
     target_node::TargetNode,
 };
-use operations::{TraceEvent, TracePrecision, TraceStep, TraceWrite, WriteTrace};
+use operations::cluster::{TraceEvent, TracePrecision, TraceStep, TraceWrite, WriteTrace};
 use std::fmt::Write;
 
 pub async fn run(target: &TargetNode) -> Result<CommandOutput, CliError> {

@@ -8,7 +8,7 @@ use crate::{
     },
     target_node::TargetNode,
 };
-use operations::{NetworkTrafficView, NodeTrafficView, ShowTraffic};
+use operations::cluster::{NetworkTrafficView, NodeTrafficView, ShowTraffic};
 
 pub async fn run(target: &TargetNode) -> Result<CommandOutput, CliError> {
     let traffic = target.client()?.call(&ShowTraffic {}).await?;

@@ -9,7 +9,7 @@ use crate::{
 };
 use clap::Args;
 use config::{NodeAddress, command_hint};
-use operations::{
+use operations::cluster::{
     ClusterStatus, FormerDefault, HoldUpgrade, KeepFormerDefault, MemberStatus, RaiseFeatureLevel,
     ShowClusterStatus, UpgradeStatus,
 };

@@ -3,7 +3,11 @@
 use crate::output::result::{CliError, CommandOutput};
 use admin::{CallError, Client};
 use config::ClusterFile;
-use operations::{ListZones, RunDoctor, ShowClusterStatus, ShowJobs};
+use operations::{
+    cluster::{ShowClusterStatus, ShowJobs},
+    doctor::RunDoctor,
+    zone::ListZones,
+};
 use serde::Serialize;
 use serde_json::{Value, json};
 use std::{env::consts, io, path::Path, time::UNIX_EPOCH};

@@ -11,7 +11,7 @@ use crate::{
 };
 use clap::{Args, Subcommand};
 use config::command_hint;
-use operations::{
+use operations::doctor::{
     AcceptFinding, DoctorCheck, DoctorFinding, DoctorReport, FindingStatus, ReopenFinding, RunDoctor,
 };
 use std::{collections::BTreeSet, fmt::Write, path::PathBuf};

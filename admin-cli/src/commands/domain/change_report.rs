@@ -5,7 +5,7 @@ use crate::output::{
     columns::KeyValues,
     result::{CliError, CommandOutput},
 };
-use operations::DomainChanged;
+use operations::domain::DomainChanged;
 
 /// Reports what was done, and the domain's present state.
 pub fn render_change(name: &str, what: &str, changed: &DomainChanged) -> Result<CommandOutput, CliError> {

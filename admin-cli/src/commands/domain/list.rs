@@ -10,7 +10,8 @@ use crate::{
 use admin::Client;
 use clap::Args;
 use operations::{
-    CountDomains, DateTime, DomainCriteria, DomainListItem, DomainListPage, DomainsCounted, ListDomains,
+    domain::{CountDomains, DomainCriteria, DomainListItem, DomainListPage, DomainsCounted, ListDomains},
+    values::DateTime,
 };
 use registry::{
     DomainName,

@@ -21,10 +21,13 @@ use change_report::render_change;
 use charge::ChargeArgs;
 use clap::{ArgGroup, Args, Subcommand};
 use operations::{
-    ApproveCreate, CheckDomains, ContactLink, ContactType, CreateDomain, DecideTransfer, DeleteDomain,
-    DeletePreview, DomainAvailability, DomainView, ExemptDomainView, HistoryObjectKind, ListExpiryExemptions,
-    ListPendingCreates, MoveDomain, RefundView, RejectCreate, RenewDomain, RestoreDomain, SetExpiryExemption,
-    SetPriceClass, ShowDomain, StatusPreset, UpdateDomain,
+    audit::HistoryObjectKind,
+    domain::{
+        ApproveCreate, CheckDomains, ContactLink, ContactType, CreateDomain, DecideTransfer, DeleteDomain,
+        DeletePreview, DomainAvailability, DomainView, ExemptDomainView, ListExpiryExemptions,
+        ListPendingCreates, MoveDomain, RefundView, RejectCreate, RenewDomain, RestoreDomain,
+        SetExpiryExemption, SetPriceClass, ShowDomain, StatusPreset, UpdateDomain,
+    },
 };
 use presets::{DomainArgs, update};
 use registry::{host::Dependents, types::idn::both_forms};
@@ -354,7 +357,7 @@ pub fn with_lifecycle(fields: KeyValues, d: &DomainView) -> KeyValues {
         .with_optional("if deleted", (!is_deleted).then(|| render_delete_preview(&lifecycle.delete_now)))
 }
 
-fn render_cause(cause: &operations::StatusCause) -> String {
+fn render_cause(cause: &operations::domain::StatusCause) -> String {
     if let Some(measure) = &cause.measure {
         return format!("{} {measure}", cause.cause);
     }

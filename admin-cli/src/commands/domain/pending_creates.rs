@@ -6,7 +6,7 @@ use crate::output::{
     result::{CliError, CommandOutput},
 };
 use admin::Client;
-use operations::{ListPendingCreates, PENDING_CREATES_LISTED_MAX, PendingCreateView};
+use operations::domain::{ListPendingCreates, PENDING_CREATES_LISTED_MAX, PendingCreateView};
 
 pub async fn list(client: &Client, args: &ListArgs<ListPendingCreates>) -> Result<CommandOutput, CliError> {
     let mut pending = client.call(&args.request).await?;

@@ -4,7 +4,8 @@ use super::change_report::render_change;
 use crate::output::result::{CliError, CommandOutput};
 use admin::{CallError, Client};
 use clap::Args;
-use operations::{StatusPreset, UpdateDomain, command_hint::quote};
+use config::command_hint::quote;
+use operations::domain::{StatusPreset, UpdateDomain};
 use registry::restriction::{Cause, CauseKind, StaffMeasure};
 
 /// If other measures of staff keep a status, adds the commands that lift them. `noun` is `domain` or `contact`.

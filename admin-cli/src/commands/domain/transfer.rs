@@ -9,7 +9,7 @@ use crate::{
     target_node::TargetNode,
 };
 use clap::Subcommand;
-use operations::{ListTransfers, TRANSFERS_LISTED_MAX, TransferListItem};
+use operations::domain::{ListTransfers, TRANSFERS_LISTED_MAX, TransferListItem};
 
 const HEADING: [&str; 6] = ["NAME", "FROM", "TO", "REQUESTED", "DEADLINE", "IF UNANSWERED"];
 

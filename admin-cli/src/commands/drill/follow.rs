@@ -1,7 +1,10 @@
 //! Asks the observer for a drill's progress, until the drill has ended or the observer is gone.
 
 use admin::CallError;
-use operations::{ApiErrorKind, DrillReport, ShowDrill};
+use operations::{
+    api_error::ApiErrorKind,
+    cluster::{DrillReport, ShowDrill},
+};
 use std::time::Duration;
 use tokio::time::{Instant, sleep, timeout};
 
@@ -55,7 +58,7 @@ pub(super) async fn until_ended(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use operations::DateTime;
+    use operations::values::DateTime;
     use registry::Timestamp;
 
     fn running(began_ms: i64) -> DrillReport {

@@ -1,7 +1,7 @@
 //! Renders the result of a drill as one self-contained HTML page.
 
 use super::summary::{self, seconds};
-use operations::DrillReport;
+use operations::cluster::DrillReport;
 use quick_xml::escape::escape;
 use registry::cluster::drill_results::DrillVerdict;
 use std::fmt::{self, Write};
@@ -124,7 +124,7 @@ fn timeline(page: &mut String, report: &DrillReport) -> fmt::Result {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use operations::Milestone;
+    use operations::cluster::Milestone;
 
     #[test]
     fn renders_drills_with_and_without_milestones() {

@@ -14,7 +14,7 @@ use crate::{
     target_node::TargetNode,
 };
 use clap::Args;
-use operations::{DrillKind, DrillReport, ShowDrill, StartDrill};
+use operations::cluster::{DrillKind, DrillReport, ShowDrill, StartDrill};
 use registry::cluster::drill_results::DrillVerdict;
 use std::{
     fmt::Write,
@@ -141,7 +141,7 @@ fn render(report: &DrillReport) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use operations::Milestone;
+    use operations::cluster::Milestone;
 
     #[test]
     fn a_step_that_is_missing_is_still_to_come_or_has_its_reason_at_the_end() {

@@ -1,7 +1,7 @@
 //! The parts of a drill's result that the terminal and the HTML page share.
 
 use crate::commands::cluster::node_name;
-use operations::{DrillNodeReport, DrillReport, Milestone};
+use operations::cluster::{DrillNodeReport, DrillReport, Milestone};
 
 pub(super) const NODE_COLUMNS: [&str; 6] =
     ["NODE", "ROLE", "HAS ALL WRITES", "ANSWERED", "UNANSWERED", "NOT ASKED"];

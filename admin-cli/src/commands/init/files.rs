@@ -161,7 +161,7 @@ impl Setup {
         let usual = if self.options.gtld { include_str!("gtld.txt") } else { include_str!("cctld.txt") };
 
         include_str!("policy.txt")
-            .replace("{rules}", self.options.example.map_or(usual, operations::PolicyExample::text))
+            .replace("{rules}", self.options.example.map_or(usual, operations::tld::PolicyExample::text))
             .replace("{parent}", if *zone == self.tld { "" } else { parent })
             .replace("{zone}", zone.as_str())
             .replace("{roid_suffix}", &self.roid_suffix(zone))

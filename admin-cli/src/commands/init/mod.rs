@@ -42,7 +42,7 @@ pub struct InitArgs {
     gtld: bool,
     /// Start its policy from an example: nl, cz, ke or gtld
     #[arg(long, value_name = "NAME")]
-    example: Option<operations::PolicyExample>,
+    example: Option<operations::tld::PolicyExample>,
     /// A zone inside the TLD that also takes registrations, such as com.example
     #[arg(long, value_name = "ZONE", value_delimiter = ',', value_parser = name)]
     second_level: Vec<DomainName>,
@@ -256,7 +256,7 @@ impl Setup {
     /// Says what is reachable over only one IP version.
     fn address_family_notes(&self) -> String {
         let options = &self.options;
-        let is_gtld = options.gtld || options.example == Some(operations::PolicyExample::Gtld);
+        let is_gtld = options.gtld || options.example == Some(operations::tld::PolicyExample::Gtld);
 
         let mut text = String::new();
         for (family, is_ipv4) in [("IPv4", true), ("IPv6", false)] {

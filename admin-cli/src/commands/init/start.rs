@@ -3,7 +3,7 @@
 use crate::output::result::CliError;
 use admin::Client;
 use config::{ClusterFile, InitializedCluster, paths, service_start};
-use operations::ListKeys;
+use operations::cluster::ListKeys;
 use std::{
     fs::{self, Permissions},
     os::unix::fs::{MetadataExt, PermissionsExt, chown},

@@ -10,7 +10,7 @@ use crate::{
 };
 use clap::{Args, Subcommand};
 use config::command_hint;
-use operations::{CheckData, DataFinding, DataStatus, RepairData, ShowDataStatus};
+use operations::integrity::{CheckData, DataFinding, DataStatus, RepairData, ShowDataStatus};
 use std::time::Duration;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(200);

@@ -7,7 +7,7 @@ use crate::{
     },
     target_node::TargetNode,
 };
-use operations::{InvalidValueView, ListInvalidValues};
+use operations::integrity::{InvalidValueView, ListInvalidValues};
 
 pub async fn run(target: &TargetNode, options: &ListOptions) -> Result<CommandOutput, CliError> {
     let mut reply = target.client()?.call(&ListInvalidValues {}).await?;

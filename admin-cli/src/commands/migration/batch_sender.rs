@@ -8,7 +8,10 @@ use super::{
 use crate::output::result::CliError;
 use admin::{CallError, Client};
 use escrow::{FileLocation, RecordKind};
-use operations::{ApiErrorKind, BatchImported, SendImportBatch};
+use operations::{
+    api_error::ApiErrorKind,
+    migration::{BatchImported, SendImportBatch},
+};
 use std::{sync::Arc, time::Duration};
 use tokio::{task::JoinHandle, time::sleep};
 

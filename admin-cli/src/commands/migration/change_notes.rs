@@ -3,7 +3,7 @@
 use super::{refusal_lists::ListFile, zone_findings::ZoneFindingGroup};
 use crate::output::{excerpt, one_line, result::CliError};
 use escrow::{FileLocation, RecordKind, SourceReport, ZoneFinding};
-use operations::ImportEffect;
+use operations::migration::ImportEffect;
 use serde::Serialize;
 use std::{borrow::Cow, collections::BTreeMap, fmt::Write, path::Path};
 

@@ -11,7 +11,7 @@ use super::{
 use crate::output::result::CliError;
 use admin::Client;
 use escrow::{ObjectRecord, RecordKind, RecordMeta};
-use operations::{FindExisting, ImportEffect::Assumed};
+use operations::migration::{FindExisting, ImportEffect::Assumed};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// An object by its kind and its [`ObjectRecord::name`].

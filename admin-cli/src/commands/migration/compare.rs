@@ -21,7 +21,7 @@ use crate::output::{
 use admin::Client;
 use clap::Args;
 use escrow::{FileLocation, ObjectRecord, RecordKind, RecordTime};
-use operations::{
+use operations::migration::{
     ExportRegistry, FindExisting,
     ImportEffect::{Ignored, Kept, Purged},
     ImportStepResult, ListImports,

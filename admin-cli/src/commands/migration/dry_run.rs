@@ -16,7 +16,7 @@ use crate::output::{
 use admin::Client;
 use config::command_hint::quote;
 use escrow::RecordKind;
-use operations::ImportEffect;
+use operations::migration::ImportEffect;
 use registry::DomainName;
 use serde::Serialize;
 use std::{
@@ -115,7 +115,7 @@ pub async fn run(
         notes: plan.notes.groups(),
         reading: &index.reading,
     };
-    CommandOutput::new(&report, operations::command_hint::complete(&text))
+    CommandOutput::new(&report, config::command_hint::complete(&text))
         .map(|output| output.with_success(is_clean))
 }
 

@@ -7,7 +7,7 @@ use super::{
     source_index::SourceIndex,
 };
 use escrow::{DomainRecord, HostRecord, ObjectRecord, RecordMeta, RecordTime, ReservedRecord, RgpRecord};
-use operations::ImportEffect::{Assumed, Changed, Deleted, Ignored, Renewed};
+use operations::migration::ImportEffect::{Assumed, Changed, Deleted, Ignored, Renewed};
 use registry::{DAY_MS, Timestamp, billing::STANDARD, tld::NOTE_MAX};
 
 const STAGES: [&str; 3] = ["redemptionPeriod", "pendingRestore", "pendingDelete"];

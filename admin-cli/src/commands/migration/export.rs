@@ -10,7 +10,7 @@ use crate::{
 use admin::Client;
 use clap::{Args, ValueEnum};
 use escrow::{DataFormat, ObjectRecord, RecordWriter};
-use operations::{ExportHeader, ExportRegistry as Wire};
+use operations::migration::{ExportHeader, ExportRegistry as Wire};
 use std::{io, path::PathBuf};
 
 const NEVER_EXPORTED: [&str; 4] = [

@@ -16,7 +16,7 @@ use super::{
 use crate::output::{Progress, result::CliError};
 use admin::Client;
 use escrow::{FileLocation, ObjectRecord, RecordKind, ReservedRecord};
-use operations::{
+use operations::migration::{
     ImportDryRun,
     ImportEffect::{Assumed, Changed, Ignored, Kept, Purged},
 };

@@ -6,7 +6,7 @@ use super::{
 };
 use data_encoding::BASE64;
 use escrow::{ContactRecord, DomainRecord, DsDataRecord, KeyDataRecord, suffixes};
-use operations::ImportEffect::Changed;
+use operations::migration::ImportEffect::Changed;
 use registry::{
     DomainName, PhoneNumber,
     host::glue_address_scope::{AddressScope, scope_of},

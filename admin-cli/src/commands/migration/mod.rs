@@ -45,8 +45,13 @@ use clap::{Args, Subcommand};
 use config::command_hint;
 use escrow::SourceError;
 use operations::{
-    BeginImport, FinishImport, IMPORTS_LISTED_MAX, ImportStepResult, ImportView, ListAccounts,
-    ListImportTlds, ListImports, ListRegistrars, ListTlds, RecordImportStep, TldView,
+    billing::ListAccounts,
+    migration::{
+        BeginImport, FinishImport, IMPORTS_LISTED_MAX, ImportStepResult, ImportView, ListImportTlds,
+        ListImports, RecordImportStep,
+    },
+    registrar::ListRegistrars,
+    tld::{ListTlds, TldView},
 };
 use registry::{import::ImportStep, tld::TldReason};
 use serde::{Deserialize, Serialize};

@@ -10,7 +10,7 @@ use escrow::{
     AddressRecord, ContactRecord, DomainRecord, ObjectRecord, RecordMeta, RecordTime, RegistrarRecord,
     canonical_name, country_code,
 };
-use operations::ImportEffect::{Assumed, Changed, Ignored};
+use operations::migration::ImportEffect::{Assumed, Changed, Ignored};
 use registry::EmailAddress;
 
 /// 1985-01-01, before the first domain. Databases and spreadsheets write 1970 or 1900 for an empty date.

@@ -17,8 +17,11 @@ use escrow::{
     RecordSource, TargetTlds, canonical_name,
 };
 use operations::{
-    DryRunImport, FindExisting, ImportDryRun, ImportEffect::Assumed, ImportTld, ImportView, ListImportTlds,
-    ListImports, ListRegistrars,
+    migration::{
+        DryRunImport, FindExisting, ImportDryRun, ImportEffect::Assumed, ImportTld, ImportView,
+        ListImportTlds, ListImports,
+    },
+    registrar::ListRegistrars,
 };
 use registry::{DomainName, zone::OwnRecord};
 use ring::digest::{Context, SHA256};

@@ -3,7 +3,7 @@
 use super::change_notes::{Note, note};
 use escrow::{ContactRecord, PhoneRecord};
 use operations::{
-    ImportEffect::{Changed, Ignored},
+    migration::ImportEffect::{Changed, Ignored},
     values::phone_number,
 };
 use registry::PhoneNumber;

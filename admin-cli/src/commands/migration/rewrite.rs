@@ -10,7 +10,7 @@ use super::{
 use crate::output::result::CliError;
 use admin::Client;
 use escrow::{ObjectRecord, RecordKind};
-use operations::ImportEffect::Changed;
+use operations::migration::ImportEffect::Changed;
 use std::{collections::HashSet, sync::Arc};
 
 #[derive(Default)]

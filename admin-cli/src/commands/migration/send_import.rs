@@ -20,7 +20,7 @@ use admin::Client;
 use clap::Args;
 use config::command_hint::quote;
 use escrow::{FileLocation, ObjectRecord, RecordKind};
-use operations::{BeginImport, ImportOrigin, ImportStepResult, SendImportBatch};
+use operations::migration::{BeginImport, ImportOrigin, ImportStepResult, SendImportBatch};
 use registry::import::ImportStep;
 use serde::Serialize;
 use std::{
@@ -145,7 +145,7 @@ impl ImportArgs {
             reading: &input.index.reading,
         };
         let is_complete = report.refused == 0 && report.reading.unread.is_empty();
-        CommandOutput::new(&report, operations::command_hint::complete(&text))
+        CommandOutput::new(&report, config::command_hint::complete(&text))
             .map(|output| output.with_success(is_complete))
     }
 

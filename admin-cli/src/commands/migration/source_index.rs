@@ -14,7 +14,7 @@ use escrow::{
     FileLocation, LostDelegation, ObjectRecord, ParsedRecord, RecordKind, RecordMeta, RecordSource,
     SourceReport, suffixes,
 };
-use operations::{ImportEffect::Ignored, ImportTld};
+use operations::migration::{ImportEffect::Ignored, ImportTld};
 use registry::{DAY_MS, EmailAddress};
 use std::{
     collections::{BTreeMap, BTreeSet, HashMap, HashSet},

@@ -8,7 +8,10 @@ use crate::output::{
 use admin::Client;
 use clap::Subcommand;
 use config::command_hint;
-use operations::{ApiTokenView, CreateApiToken, ListApiTokens, RevokeApiToken, SetApiAccess, UpdateSettings};
+use operations::{
+    auth::{ApiTokenView, CreateApiToken, ListApiTokens, RevokeApiToken, SetApiAccess},
+    tld::UpdateSettings,
+};
 
 #[derive(Debug, Subcommand)]
 pub enum ApiTokenCommand {

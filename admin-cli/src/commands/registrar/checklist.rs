@@ -5,7 +5,7 @@ use crate::output::{
     result::{CliError, CommandOutput},
 };
 use admin::Client;
-use operations::{ChecklistItemView, ChecklistView, ShowChecklists};
+use operations::sandbox::{ChecklistItemView, ChecklistView, ShowChecklists};
 
 pub async fn show(client: &Client, request: &ShowChecklists) -> Result<CommandOutput, CliError> {
     let lists = client.call(request).await?;

@@ -12,7 +12,8 @@ use admin::Client;
 use clap::{ArgGroup, Args};
 use config::command_hint;
 use operations::{
-    ExpiringDomain, FreezeRegistrar, Secret, ShowRegistrar, SuspendRegistrar, UnfreezeRegistrar,
+    registrar::{ExpiringDomain, FreezeRegistrar, ShowRegistrar, SuspendRegistrar, UnfreezeRegistrar},
+    values::Secret,
 };
 
 #[derive(Debug, Args)]

@@ -21,9 +21,13 @@ use crate::{
 use admin::Client;
 use clap::{Args, Subcommand};
 use operations::{
-    CertificateView, CreateRegistrar, CredentialView, DeleteRegistrar, HistoryObjectKind, ListCredentials,
-    ListRegistrars, MovePortfolio, RegistrarAddress, RegistrarView, ResumeRegistrar, SetRegistrarPassword,
-    ShowRegistrar, SuspendRegistrar, UpdateRegistrar,
+    audit::HistoryObjectKind,
+    registrar::{
+        CreateRegistrar, CredentialView, DeleteRegistrar, ListCredentials, ListRegistrars, MovePortfolio,
+        RegistrarAddress, RegistrarView, ResumeRegistrar, SetRegistrarPassword, ShowRegistrar,
+        SuspendRegistrar, UpdateRegistrar,
+    },
+    values::CertificateView,
 };
 
 #[derive(Debug, Subcommand)]
@@ -69,7 +73,7 @@ pub enum RegistrarCommand {
     Show(ShowRegistrar),
     /// List the balances and the available credit of one registrar, or of all.
     #[command(after_long_help = "Example:\n  namingo-admin registrar balance alpha")]
-    Balance(ListArgs<operations::ListAccounts>),
+    Balance(ListArgs<operations::billing::ListAccounts>),
     /// Show who changed a registrar, when and why, with the earlier values.
     #[command(after_long_help = "Example:\n  namingo-admin registrar history alpha")]
     History(ObjectArgs),
@@ -78,12 +82,12 @@ pub enum RegistrarCommand {
     Credentials(ListArgs<ListCredentials>),
     /// Delete a registrar's webhook endpoint at once.
     #[command(after_long_help = "Example:\n  namingo-admin registrar delete-webhook wh_17")]
-    DeleteWebhook(operations::DeleteWebhook),
+    DeleteWebhook(operations::registrar::DeleteWebhook),
     /// In a sandbox, show how far registrars are with the accreditation checklist.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin registrar checklist\n  \
         namingo-admin registrar checklist alpha")]
-    Checklist(operations::ShowChecklists),
+    Checklist(operations::sandbox::ShowChecklists),
     /// Give a registrar a new password, and end its EPP sessions.
     ///
     /// Without a password option, a password is generated and shown once.
@@ -112,7 +116,7 @@ pub enum RegistrarCommand {
     #[command(
         after_long_help = "Example:\n  namingo-admin registrar freeze alpha --note \"stolen password\""
     )]
-    Freeze(operations::FreezeRegistrar),
+    Freeze(operations::registrar::FreezeRegistrar),
     /// Lift a freeze. This needs four-eyes approval.
     #[command(after_long_help = "Example:\n  namingo-admin registrar unfreeze alpha --replace-credentials")]
     Unfreeze(freeze::UnfreezeArgs),

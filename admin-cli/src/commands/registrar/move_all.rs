@@ -8,7 +8,10 @@ use crate::{
     },
 };
 use admin::Client;
-use operations::{DomainCriteria, MovePortfolio, PortfolioMoved};
+use operations::{
+    domain::DomainCriteria,
+    registrar::{MovePortfolio, PortfolioMoved},
+};
 
 pub async fn run(client: &Client, step: &MovePortfolio) -> Result<CommandOutput, CliError> {
     let remaining = DomainCriteria { registrar: Some(step.from.clone()), ..DomainCriteria::default() };

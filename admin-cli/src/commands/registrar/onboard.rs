@@ -11,7 +11,7 @@ use crate::{
 use admin::{CallError, Client};
 use clap::Args;
 use config::command_hint;
-use operations::{ListAccounts, OnboardRegistrar, ShowInvitation};
+use operations::{auth::ShowInvitation, billing::ListAccounts, registrar::OnboardRegistrar};
 use serde_json::{Value, json};
 
 #[derive(Debug, Args)]

@@ -6,7 +6,10 @@ use crate::output::{
 };
 use admin::Client;
 use clap::Args;
-use operations::{ShowSettings, UpdateSettings, WriteBudgetView};
+use operations::{
+    registrar::WriteBudgetView,
+    tld::{ShowSettings, UpdateSettings},
+};
 use registry::registrar::WriteBudget;
 use serde::Serialize;
 

@@ -12,7 +12,7 @@ use crate::{
     target_node::TargetNode,
 };
 use clap::{Args, Subcommand, ValueEnum};
-use operations::{
+use operations::reports::{
     DecideExemption, FiguresView, MonthlyReportView, MonthlyReportsView, SendMonthlyReports, SetDisputes,
     SetDnsFigures, ShowFigures, ShowMonthlyReports,
 };

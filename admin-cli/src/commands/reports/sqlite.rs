@@ -7,7 +7,9 @@ use crate::output::{
 };
 use admin::{CallError, Client};
 use clap::Args;
-use operations::{REPORT_TABLES, ReportLine, ReportTable, StreamReportRows, report_layout, report_tables};
+use operations::reports::{
+    REPORT_TABLES, ReportLine, ReportTable, StreamReportRows, report_layout, report_tables,
+};
 use rusqlite::{Connection, Statement, params_from_iter, types::Value as SqlValue};
 use serde_json::{Value, json};
 use std::{

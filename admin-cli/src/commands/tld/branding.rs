@@ -7,7 +7,7 @@ use crate::{
 };
 use base64::{Engine, engine::general_purpose::STANDARD};
 use clap::Subcommand;
-use operations::{ShowBranding, UpdateBranding};
+use operations::tld::{ShowBranding, UpdateBranding};
 use registry::tld::branding::LOGO_BYTES_MAX;
 use std::path::PathBuf;
 

@@ -2,7 +2,7 @@
 
 use crate::output::{self, Progress};
 use admin::Client;
-use operations::{ListProgress, ShowListProgress};
+use operations::tld::{ListProgress, ShowListProgress};
 use std::time::{Duration, Instant};
 use tokio::time::sleep;
 
@@ -19,7 +19,7 @@ pub struct ListProgressWatcher<'c> {
 
 impl<'c> ListProgressWatcher<'c> {
     pub fn new(client: &'c Client, policy: &str) -> ListProgressWatcher<'c> {
-        let name = operations::read_policy(policy).tld.unwrap_or_default();
+        let name = operations::tld::read_policy(policy).tld.unwrap_or_default();
         ListProgressWatcher { client, query: ShowListProgress { name }, progress: Progress::default() }
     }
 

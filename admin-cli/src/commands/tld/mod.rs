@@ -18,9 +18,15 @@ use crate::{
 use admin::{CallError, Client};
 use clap::{Args, Subcommand};
 use operations::{
-    ApiError, ApiErrorKind, CloseTld, ContactModel, ContactType, CreateTld, DeleteTld, DiffPolicy, LabelView,
-    LabelsChanged, ListLabels, ListPolicyVersions, ListTlds, Open, OpenTld, PauseTld, ReleaseLabels,
-    ReservationKind, ReserveLabels, ShowTld, TldStateView, TldView,
+    ApiError,
+    api_error::ApiErrorKind,
+    domain::ContactType,
+    tld::{
+        CloseTld, ContactModel, CreateTld, DeleteTld, DiffPolicy, LabelView, LabelsChanged, ListLabels,
+        ListPolicyVersions, ListTlds, OpenTld, PauseTld, ReleaseLabels, ReservationKind, ReserveLabels,
+        ShowTld, TldStateView, TldView,
+    },
+    values::Open,
 };
 use registry::{
     tld::{SetupStep, TldReason},
@@ -166,7 +172,7 @@ pub struct CreateTldArgs {
     open: bool,
     /// Start from an example policy: nl, cz, ke or gtld. It has no prices
     #[arg(long, value_name = "NAME", conflicts_with_all = ["minimum_data", "require"])]
-    example: Option<operations::PolicyExample>,
+    example: Option<operations::tld::PolicyExample>,
 }
 
 #[derive(Debug, Args)]
@@ -409,7 +415,7 @@ async fn send_in_batches<O: operations::Operation<Reply = LabelsChanged>>(
     part: impl Fn(Vec<String>) -> O,
 ) -> Result<LabelsChanged, CliError> {
     if client.is_dry_run() {
-        let mut report = operations::DryRunReport::default();
+        let mut report = operations::dry_run::DryRunReport::default();
         for some in labels.chunks(BATCH_SIZE) {
             report.add(client.preview(&part(some.to_vec())).await?);
         }

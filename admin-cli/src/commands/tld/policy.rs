@@ -13,7 +13,7 @@ use admin::{CallError, Client};
 use clap::Args;
 use config::command_hint;
 use decoding::Encoding;
-use operations::{
+use operations::tld::{
     ApplyPolicy, DiffPolicy, ExportPolicy, FileDiagnostic, ListPolicyVersions, POLICY_VERSIONS_MAX,
     PlanPolicy, PolicyApplied, PolicyChange, PolicyPlan, PolicyPlanned, PolicyVersion, read_policy,
 };
@@ -126,12 +126,12 @@ fn read_lists(
     let mut texts = BTreeMap::new();
 
     for (name, layout) in [
-        (policy.premium, operations::label_list_columns::premium()),
-        (policy.reserved, operations::label_list_columns::reserved()),
+        (policy.premium, operations::tld::label_list_columns::premium()),
+        (policy.reserved, operations::tld::label_list_columns::reserved()),
     ] {
         let Some(name) = name.filter(|name| file.with_file_name(name).exists()) else { continue };
         let path = file.with_file_name(&name);
-        let bytes = input::read_bytes(&path, operations::LIST_BYTES_MAX as u64)?;
+        let bytes = input::read_bytes(&path, operations::tld::LIST_BYTES_MAX as u64)?;
         let (text, notices) = spreadsheet::to_text(&bytes, &layout.encoding(encoding))
             .map_err(|error| CliError::Usage(table_file::located(&path, error.line, &error.message)))?;
         table_file::print_notices(&path, &notices);
@@ -351,7 +351,7 @@ fn render_launch(plan: &PolicyPlan) -> String {
     if plan.launch.is_empty() {
         return String::new();
     }
-    let row = |period: &operations::LaunchPeriod| {
+    let row = |period: &operations::tld::LaunchPeriod| {
         let from = if period.from == plan.at {
             "now".to_owned()
         } else {
@@ -370,7 +370,7 @@ fn render_life(plan: &PolicyPlan) -> String {
     if plan.life.is_empty() {
         return String::new();
     }
-    let row = |step: &operations::LifeStepView| {
+    let row = |step: &operations::tld::LifeStepView| {
         let in_zone = if step.in_zone { "yes" } else { "no" };
         let cost = step.cost.clone().unwrap_or_else(|| "-".into());
         [step.after.to_string(), step.day.to_string(), in_zone.to_owned(), cost, step.rules.clone()]

@@ -9,7 +9,7 @@ use crate::{
 };
 use admin::Client;
 use clap::Subcommand;
-use operations::{
+use operations::zone::{
     CheckDelegation, DelegationFindingsPage, FINDINGS_LISTED_MAX, FaultyDelegation, ListDelegationFindings,
     SetCdsOptOut, StartDelegationScan,
 };

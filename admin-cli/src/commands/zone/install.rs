@@ -3,7 +3,7 @@
 use super::keymgr;
 use crate::{input, output::result::CliError};
 use durable::PRIVATE_MODE;
-use operations::{NameServerSoftware, ServerConfigFile, ServerFileChange, TrustedKey};
+use operations::zone::{NameServerSoftware, ServerConfigFile, ServerFileChange, TrustedKey};
 use std::{
     fs::{File, Permissions},
     io,

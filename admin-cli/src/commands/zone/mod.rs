@@ -23,9 +23,12 @@ use clap::{Args, Subcommand};
 use config::command_hint;
 use delegations::DelegationCommand;
 use operations::{
-    AddProvider, DecideZone, ExportZone, ListProviders, ListWithheldNames, ListZones, ProviderAdded,
-    ProviderKey, ProviderServer, ProviderView, PublicationDecision, ReleaseRemovals, RemoveProvider, Secret,
-    UpdateProvider, WITHHELD_LISTED_MAX, ZoneState, ZoneView,
+    values::Secret,
+    zone::{
+        AddProvider, DecideZone, ExportZone, ListProviders, ListWithheldNames, ListZones, ProviderAdded,
+        ProviderKey, ProviderServer, ProviderView, PublicationDecision, ReleaseRemovals, RemoveProvider,
+        UpdateProvider, WITHHELD_LISTED_MAX, ZoneState, ZoneView,
+    },
 };
 use registry::types::idn::both_forms;
 use std::{fmt::Write as _, path::PathBuf};

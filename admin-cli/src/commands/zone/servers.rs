@@ -1,7 +1,7 @@
 //! What to do about name servers that don't take a zone.
 
 use config::command_hint;
-use operations::{SecondaryView, ZoneSource, ZoneView};
+use operations::zone::{SecondaryView, ZoneSource, ZoneView};
 use registry::{types::idn::both_forms, zone::soa_serial::is_later};
 
 /// How to make the signer's serial higher than `above`, unless it is.

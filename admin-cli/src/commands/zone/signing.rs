@@ -7,7 +7,7 @@ use crate::output::{
 };
 use admin::Client;
 use clap::Args;
-use operations::{
+use operations::zone::{
     GenerateServerConfig, NameServerSoftware, ServerConfigFile, ServerRole, SigningView, ZoneKeyView,
 };
 use registry::{

@@ -23,7 +23,7 @@ use async_trait::async_trait;
 use backup::BackupManifest;
 use config::{ClusterFile, NodeBundle};
 use load_meter::LoadMeter;
-use operations::ClusterStatus;
+use operations::cluster::ClusterStatus;
 use raft::{AppRequestError, DiskCondition, HistoryHash, LeaderTransferError, LoggedEntry, RaftRole};
 use registry::{
     Actor, Backend, Command, Freshness, Outcome, SvTrid, SvTridGenerator, Timestamp, Unavailable,

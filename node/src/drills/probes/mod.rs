@@ -7,7 +7,7 @@ mod writes;
 
 use super::{host::DrillHost, public::QueryTargets};
 pub use ledger::entries_after;
-use operations::DrillReport;
+use operations::cluster::DrillReport;
 use queries::QueryProbe;
 use std::sync::Arc;
 use tokio::time::Instant;

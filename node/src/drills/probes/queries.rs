@@ -5,7 +5,7 @@ use crate::drills::{
     problem::{Delay, Finding, Problem},
     public::{OpenPort, QueryResult, QueryTargets, is_public},
 };
-use operations::{DrillOutage, DrillReport};
+use operations::cluster::{DrillOutage, DrillReport};
 use parking_lot::Mutex;
 use registry::DomainName;
 use std::{collections::BTreeMap, sync::Arc};

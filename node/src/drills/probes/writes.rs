@@ -6,7 +6,7 @@ use crate::drills::{
     host::DrillHost,
     problem::{Delay, Finding, Problem},
 };
-use operations::DrillReport;
+use operations::cluster::DrillReport;
 use parking_lot::Mutex;
 use registry::{Actor, Command, Outcome};
 use std::{sync::Arc, time::Duration};

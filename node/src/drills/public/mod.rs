@@ -9,7 +9,7 @@ pub use client::QueryResult;
 use client::{Protocol, PublicClient};
 use config::ClusterFile;
 use futures_util::future::join_all;
-use operations::{ClusterStatus, MemberStatus};
+use operations::cluster::{ClusterStatus, MemberStatus};
 use ports::{PublicPort, ports_of, query_pause};
 use registry::{DomainName, engine::tables::DOMAIN, view::ViewCache};
 use std::{collections::BTreeMap, time::Duration};

@@ -2,7 +2,7 @@
 
 use super::client::Protocol;
 use config::{ClusterFile, NodeAddress};
-use operations::{ClusterStatus, MemberStatus};
+use operations::cluster::{ClusterStatus, MemberStatus};
 use registry::{cluster::node::NodeRole, repository::public_settings::PublicSettings};
 use std::{collections::BTreeMap, net::SocketAddr, time::Duration};
 

@@ -13,7 +13,7 @@ use super::{
     problem::{Delay, Problem},
     run::DrillRun,
 };
-use operations::DrillKind;
+use operations::cluster::DrillKind;
 use std::time::Duration;
 use tokio::time::sleep_until;
 

@@ -9,7 +9,7 @@ use crate::drills::{
     requests::DrillRequest,
 };
 use async_trait::async_trait;
-use operations::ClusterStatus;
+use operations::cluster::ClusterStatus;
 use raft::{
     AppRequestError, HistoryHash, LeaderTransferError, LoggedEntry, RaftRole, network::PeerCallError,
 };

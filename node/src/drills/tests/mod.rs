@@ -10,7 +10,7 @@ use super::{
     host::Fault,
     requests::{DrillRequest, DrillResponse},
 };
-use operations::{DrillKind, DrillReport};
+use operations::cluster::{DrillKind, DrillReport};
 use std::{sync::Arc, time::Duration};
 use tokio::time::sleep;
 use world::{Flaw, Shape, World};

@@ -7,7 +7,7 @@
 //! `NAMINGO_SEEDS=n` runs that many.
 
 use super::world::{Shape, World};
-use operations::DrillKind;
+use operations::cluster::DrillKind;
 use registry::{
     cluster::drill_results::{Drill, DrillVerdict},
     engine::feature_level::{NEWEST, OLDEST_SERVED},

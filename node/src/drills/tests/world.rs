@@ -1,7 +1,7 @@
 //! A model of the machines and of consensus. It notes when a drill does what it never may.
 
 use crate::drills::{DrillRunner, StartResult, host::Fault};
-use operations::{ClusterStatus, DrillKind, DrillReport, MemberStatus, NodeHealth};
+use operations::cluster::{ClusterStatus, DrillKind, DrillReport, MemberStatus, NodeHealth};
 use parking_lot::Mutex;
 use raft::{LoggedEntry, RaftRole};
 use registry::{

@@ -9,7 +9,9 @@ use crate::{
 };
 use job::{JobProgress, JobSpec};
 use operations::{
-    DATA_CHECK_RUNNING, DataCheckRun, DataCheckState, DataCheckSummary, DateTime, NodeObservation, Probe,
+    doctor::{DATA_CHECK_RUNNING, NodeObservation, Probe},
+    integrity::{DataCheckRun, DataCheckState, DataCheckSummary},
+    values::DateTime,
 };
 use registry::{
     Backend, DAY_MS,

@@ -3,7 +3,7 @@
 use super::{NAME, Sender, find_batches::Batch, probes::FailedProbe};
 use crate::{consensus::may_act_externally, jobs::JobError, registry_clock};
 use http_client::{Addresses, Client, ClientOptions, Method, Response, header};
-use operations::{EventPayload, WebhookTarget, signature_header};
+use operations::webhook::{EventPayload, WebhookTarget, signature_header};
 use registry::{
     Actor, Backend, Command, DAY_MS, HOUR_MS, MINUTE_MS, Outcome, Timestamp,
     crypto::document,

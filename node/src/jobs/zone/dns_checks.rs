@@ -8,7 +8,7 @@ use config::DnsChecksConfig;
 use dns::checks::{CheckError, CheckResult, CheckSettings, Scanner, ZoneWatch, now_s};
 use futures_util::FutureExt;
 use job::{JobProgress, JobSpec};
-use operations::DelegationCheckError;
+use operations::zone::DelegationCheckError;
 use parking_lot::Mutex;
 use registry::{
     Backend, DomainName, MINUTE_MS, RegistrarId, SvTridGenerator,

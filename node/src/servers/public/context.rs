@@ -10,7 +10,7 @@ use crate::{
 use command_log::CommandLog;
 use config::{ClusterFile, NodeSection};
 use net::{BindError, Listener, Metrics, Partitions, QueryLimiters, Service, Shutdown};
-use operations::Services;
+use operations::shared_services::Services;
 use std::{net::SocketAddr, sync::Arc};
 use tokio::signal::unix::Signal;
 

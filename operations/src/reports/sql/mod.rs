@@ -9,7 +9,10 @@ mod tables;
 pub use tables::{REPORT_TABLES, ReportColumn, ReportTable, report_layout, report_tables};
 
 use crate::{
-    ApiError, Chunks, Context, Prepared, Stream, auth::password_hasher::no_keys, migration::JsonLines,
+    ApiError, Context, Stream,
+    auth::password_hasher::no_keys,
+    migration::JsonLines,
+    operation::{Chunks, Prepared},
 };
 use registry::{Command, audit::record_list_export::ListExport, auth::Permission};
 use schemars::JsonSchema;
@@ -41,7 +44,7 @@ pub struct StreamReportRows {
     #[serde(
         default,
         skip_serializing_if = "Vec::is_empty",
-        deserialize_with = "crate::any_script::a_labels"
+        deserialize_with = "crate::values::any_script::a_labels"
     )]
     pub tlds: Vec<String>,
     /// Whether the report has the table `tax`.

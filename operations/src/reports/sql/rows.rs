@@ -7,7 +7,7 @@ use super::{
     scope::{Scope, tld_of},
     tables,
 };
-use crate::{ApiError, Services, migration::JsonLines, reports::tax::treatment_name};
+use crate::{ApiError, migration::JsonLines, reports::tax::treatment_name, shared_services::Services};
 use registry::{
     Actor, DomainName, RegistrarId, Timestamp, TldId,
     billing::{self, InvoiceNumber, LedgerEntry, LedgerEntryKind, STANDARD},

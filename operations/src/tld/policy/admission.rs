@@ -1,8 +1,9 @@
 //! Opens and closes a TLD. Both change only the key `registrars` of its policy.
 
-use super::drafts::set_command;
+use super::{PolicyFile, drafts::set_command};
 use crate::{
-    ApiError, ApiErrorKind, Context, Mutation, PolicyFile, Prepared, context::scan, tld::show::find_tld,
+    ApiError, Context, Mutation, api_error::ApiErrorKind, context::scan, operation::Prepared,
+    tld::show::find_tld,
 };
 use clap::Args;
 use registry::{
@@ -19,7 +20,7 @@ use storage::{Read, StorageError, View};
 pub struct OpenTld {
     /// The TLD
     #[arg(value_name = "TLD")]
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub name: String,
     /// Admit only these registrars [default: those that it admitted before it was closed, or else all]
     #[serde(default)]
@@ -59,7 +60,7 @@ impl Mutation for OpenTld {
 pub struct CloseTld {
     /// The TLD
     #[arg(value_name = "TLD")]
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub name: String,
     /// Kept in the journal
     #[serde(default)]

@@ -1,7 +1,10 @@
 //! Warnings about a policy change: consequences that are easy to miss, who is notified, and what the change needs.
 
 use super::diff::pluralize;
-use crate::{Caveat, Context, ShortNotice};
+use crate::{
+    Context,
+    dry_run::{Caveat, ShortNotice},
+};
 use registry::{
     DomainName, RegistrarId, Timestamp,
     billing::{Buyer, Currency, PriceScope, PricedCommand, Promotion, STANDARD, SUNRISE},

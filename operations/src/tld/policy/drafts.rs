@@ -1,6 +1,6 @@
 //! Drafts of a TLD's policy, and putting one in force. Only the panel offers them.
 
-use crate::{ApiError, Context, Mutation, Prepared, context::scan, tld::show::find_tld};
+use crate::{ApiError, Context, Mutation, context::scan, operation::Prepared, tld::show::find_tld};
 use registry::{
     Command, DomainName,
     tld::{self, DraftDrop, DraftKey, DraftSave, Policy, PolicySet, Tld, TldCreate},

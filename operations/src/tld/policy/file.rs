@@ -1,7 +1,8 @@
 //! Reads and writes a policy file: TOML with the keys of [`registry::tld::KEYS`], and the TLD that they are for. All
 //! errors are found at once, with their lines.
 
-use crate::{FileDiagnostic, values::any_script::Names};
+use super::FileDiagnostic;
+use crate::values::any_script::Names;
 use registry::tld::{KEYS, Policy, PolicyError, PolicyReader, RawValue, SpannedValue, Tld};
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -200,7 +201,9 @@ fn to_spanned(value: &Spanned<DeValue<'_>>) -> SpannedValue {
             i64::from_str_radix(number.as_str(), number.radix()).map_or(RawValue::Other, RawValue::Number)
         }
         DeValue::Boolean(flag) => RawValue::Flag(*flag),
-        DeValue::Datetime(at) => crate::parse_time(&at.to_string()).map_or(RawValue::Other, RawValue::Time),
+        DeValue::Datetime(at) => {
+            crate::values::parse_time(&at.to_string()).map_or(RawValue::Other, RawValue::Time)
+        }
         DeValue::Array(items) => RawValue::List(items.iter().map(to_spanned).collect()),
         DeValue::Table(table) => RawValue::Table(
             table.iter().map(|(key, value)| (key.get_ref().to_string(), to_spanned(value))).collect(),

@@ -1,7 +1,7 @@
 //! Settings that ICANN's contract allows, but with which its Registry System Testing fails. They stay valid: a TLD may
 //! want them once it has passed.
 
-use crate::{ApiError, NicDelegation};
+use crate::{ApiError, tld::NicDelegation};
 use escrow::is_repository_id;
 use registry::{
     DomainName, Timestamp,

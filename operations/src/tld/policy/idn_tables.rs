@@ -1,7 +1,7 @@
 //! The IDN tables that belong to a policy file.
 
-use super::diff::pluralize;
-use crate::{ApiError, FileDiagnostic, PolicyFile};
+use super::{FileDiagnostic, PolicyFile, diff::pluralize};
+use crate::ApiError;
 use registry::{
     idn::{self, IdnSource, IdnTable, IdnTableAdd, IdnTableRef, TableSet},
     tld::Policy,

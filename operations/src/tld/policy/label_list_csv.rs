@@ -1,7 +1,7 @@
 //! Reads and writes the files of premium and reserved names.
 
-use super::stage_long_lists::DIAGNOSTICS_MAX;
-use crate::{FileDiagnostic, tld::label_list_columns};
+use super::{FileDiagnostic, stage_long_lists::DIAGNOSTICS_MAX};
+use crate::tld::label_list_columns;
 use registry::{
     billing::STANDARD,
     tld::{self, NOTE_MAX, ReservationType},

@@ -1,7 +1,7 @@
 //! What a command changes in a TLD's lists: how many labels, and the first of them one by one.
 
-use super::diff::pluralize;
-use crate::{PolicyChange, tld::release_warnings};
+use super::{PolicyChange, diff::pluralize};
+use crate::tld::release_warnings;
 use registry::{
     DomainName, domain,
     tld::{self, ListEntry, PolicyApply},

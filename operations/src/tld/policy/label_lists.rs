@@ -1,7 +1,10 @@
 //! The lists that belong to a policy file: premium names with their classes, and names with restricted registration.
 
-use super::label_list_csv::{LabelFile, parse_class, parse_reservation};
-use crate::{FileDiagnostic, PolicyFile, tld::label_list_columns};
+use super::{
+    FileDiagnostic, PolicyFile,
+    label_list_csv::{LabelFile, parse_class, parse_reservation},
+};
+use crate::tld::label_list_columns;
 use registry::tld::{self, ListEntry, ReservationType};
 use std::collections::{BTreeMap, BTreeSet};
 

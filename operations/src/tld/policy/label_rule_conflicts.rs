@@ -1,7 +1,7 @@
 //! The registered names that new rules for labels would refuse, or would make variants of each other. They stay.
 
-use super::diff::pluralize;
-use crate::{ApiError, PolicyChange};
+use super::{PolicyChange, diff::pluralize};
+use crate::ApiError;
 use registry::{
     DomainName, domain,
     idn::{self, TableSet},

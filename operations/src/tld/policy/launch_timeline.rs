@@ -1,6 +1,6 @@
 //! The timeline of a launch in a plan, and the warnings about it.
 
-use crate::DateTime;
+use crate::values::DateTime;
 use registry::{
     Timestamp,
     billing::{LaunchPhase, SUNRISE, phase_at},

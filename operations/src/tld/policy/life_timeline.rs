@@ -1,6 +1,6 @@
 //! The life of a name in a plan, and the warnings about the keys that shape it.
 
-use crate::Open;
+use crate::values::Open;
 use registry::{
     Timestamp,
     billing::{Price, PriceRow},

@@ -1,21 +1,22 @@
 //! Changes a TLD's policy by a file: shows what it would change, then does exactly that, or nothing.
 
 use super::{
-    admission, change_warnings, diff, icann_test_warnings,
+    FileDiagnostic, PolicyChange, PolicyFile, admission, change_warnings, diff, icann_test_warnings,
     idn_tables::PolicyTables,
     label_list_diff::ListDiff,
     label_lists::{LabelChanges, PolicyLists},
     label_rule_conflicts,
     launch_timeline::{self, LaunchPeriod},
     life_timeline::{self, LifeStepView},
-    stage_long_lists, state_conflicts,
+    read_policy, stage_long_lists, state_conflicts,
 };
 use crate::{
-    ApiError, Caveat, Context, DateTime, FileDiagnostic, PolicyChange, PolicyFile, Query, Workflow,
+    ApiError, Context, Query, Workflow,
     context::scan,
+    dry_run::Caveat,
     migration::import_dry_run::adoption_hint,
-    read_policy,
     tld::{inner, release_warnings},
+    values::DateTime,
 };
 use data_encoding::HEXLOWER;
 use registry::{

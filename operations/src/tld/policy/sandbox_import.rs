@@ -1,6 +1,6 @@
 //! Makes the export of a production TLD fit a sandbox, which has other registrars and must not pose as its zone.
 
-use crate::PolicyFile;
+use super::PolicyFile;
 use registry::{
     billing::PriceScope,
     registrar::{self, fold_handle},

@@ -1,7 +1,7 @@
 //! Long lists: their limits, and staging their changes in batches, so that no log entry is large.
 
-use super::label_lists::LabelChanges;
-use crate::{ApiError, Context, FileDiagnostic, Query, api_error::superseded};
+use super::{FileDiagnostic, label_lists::LabelChanges};
+use crate::{ApiError, Context, Query, api_error::superseded};
 use registry::{
     Command, DomainName, Timestamp,
     tld::{self, LIST_ENTRIES_MAX, ListEntry, ListStage, ListState, ListUpload, PART_LABELS_MAX},
@@ -32,7 +32,7 @@ const MESSAGE_MAX: usize = 1000;
 #[serde(deny_unknown_fields)]
 pub struct ShowListProgress {
     /// The TLD.
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub name: String,
 }
 

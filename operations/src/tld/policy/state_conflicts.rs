@@ -1,7 +1,7 @@
 //! Finds the errors in a file that depend on the registry's state. A rule would stop at the first one, and knows no lines.
 
-use super::lints;
-use crate::{ApiError, FileDiagnostic, PolicyFile};
+use super::{FileDiagnostic, PolicyFile, lints};
+use crate::ApiError;
 use registry::{
     Actor, DomainName, Refusal, RuleError, Timestamp,
     tld::{self, Policy, PriceComparison, early_rise},

@@ -1,8 +1,8 @@
 //! Exports a TLD's policy, lists its earlier versions, and compares two of them.
 
-use super::{diff, file, idn_tables, label_list_csv, label_list_diff};
+use super::{PolicyChange, diff, file, idn_tables, label_list_csv, label_list_diff};
 use crate::{
-    ApiError, ApiErrorKind, Context, DateTime, PolicyChange, Query, context::scan, tld::show::find_tld,
+    ApiError, Context, Query, api_error::ApiErrorKind, context::scan, tld::show::find_tld, values::DateTime,
 };
 use clap::Args;
 use registry::{
@@ -25,7 +25,7 @@ pub const POLICY_VERSIONS_MAX: usize = 1000;
 pub struct ExportPolicy {
     /// The TLD
     #[arg(value_name = "TLD")]
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub name: String,
     /// Export the policy in force at this time: a date, or an instant as 2027-11-24T12:00:00Z [default: now]
     #[serde(default)]
@@ -67,7 +67,7 @@ impl Query for ExportPolicy {
 pub struct ListPolicyVersions {
     /// The TLD
     #[arg(value_name = "TLD")]
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub name: String,
 }
 
@@ -131,7 +131,7 @@ pub struct PolicyVersion {
 pub struct DiffPolicy {
     /// The TLD
     #[arg(value_name = "TLD")]
-    #[serde(deserialize_with = "crate::any_script::a_labels")]
+    #[serde(deserialize_with = "crate::values::any_script::a_labels")]
     pub name: String,
     /// The earlier date, or an instant as 2027-11-24T12:00:00Z
     pub from: DateTime,

@@ -1,7 +1,7 @@
 //! Where a Knot signer keeps its private keys. The registry knows only the id of the operator's keystore, and never its PIN.
 
 use super::{GenerateServerConfig, NameServerSoftware, invalid};
-use crate::{ApiError, Prepared};
+use crate::{ApiError, operation::Prepared};
 use registry::{
     Command,
     zone::{self, DnsProvider, KEYSTORE_ID_MAX, ProviderSet},

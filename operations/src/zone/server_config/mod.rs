@@ -16,7 +16,13 @@ pub use chain::ServerRole;
 pub use file_change::ServerFileChange;
 pub use primaries::ChosenPrimaries;
 
-use crate::{ApiError, ApiErrorKind, ClusterStatus, Context, GeneratedPrimaries, Open, Secret, Workflow};
+use crate::{
+    ApiError, Context, Workflow,
+    api_error::ApiErrorKind,
+    cluster::ClusterStatus,
+    doctor::GeneratedPrimaries,
+    values::{Open, Secret},
+};
 use base64::{Engine, prelude::BASE64_STANDARD};
 use chain::{Chain, Party, Server, SigningAlgorithm, TsigKey, Zone, is_same_machine};
 use clap::{Args, ValueEnum};

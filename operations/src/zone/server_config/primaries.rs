@@ -1,6 +1,6 @@
 //! Chooses the addresses at which each name server reaches the nodes.
 
-use crate::{ClusterStatus, Probe};
+use crate::{cluster::ClusterStatus, doctor::Probe};
 use futures_util::future::join_all;
 use serde::{Deserialize, Serialize};
 use std::{

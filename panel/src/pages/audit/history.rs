@@ -12,7 +12,7 @@ use crate::{
     request_context::RequestContext,
     server::percent_encode,
 };
-use operations::{DateTime, PersonalField, RevealContactAsOf, Workflow};
+use operations::{Workflow, audit::RevealContactAsOf, privacy::PersonalField, values::DateTime};
 use registry::{
     ObjectKind, Timestamp,
     audit::history::{self, ChangeKind, PastState},

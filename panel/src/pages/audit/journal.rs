@@ -13,7 +13,7 @@ use crate::{
     routes::can_open,
     stored_texts,
 };
-use operations::{DateTime, SelectChanges};
+use operations::{audit::SelectChanges, values::DateTime};
 use registry::{
     Actor, CommandFamily, CommandKind, DomainName, ObjectKind, Outcome, RuleError, TaskName,
     audit::{

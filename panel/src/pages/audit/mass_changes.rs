@@ -12,7 +12,10 @@ use crate::{
     review::preview::{self, Dialog},
     routes::can_open,
 };
-use operations::{AlarmView, CloseAlarm, DateTime};
+use operations::{
+    audit::{AlarmView, CloseAlarm},
+    values::DateTime,
+};
 use registry::{
     Actor,
     audit::{mass_changes, selection::ChangeSelection},

@@ -8,7 +8,7 @@ use crate::{
     request_context::RequestContext,
     review::preview::{self, Dialog, ReasonForm, with_reason},
 };
-use operations::SetApprovalSettings;
+use operations::auth::SetApprovalSettings;
 use registry::auth::approval::{self, ApprovalSettings};
 
 pub(crate) const PATH: &str = "/approval-settings";

@@ -27,7 +27,11 @@ use crate::{
     row_limit::RowLimit,
     stored_texts,
 };
-use operations::{ApiError, Context, GrantApproval, Mutation, Prepared, RejectApproval};
+use operations::{
+    ApiError, Context, Mutation,
+    auth::{GrantApproval, RejectApproval},
+    operation::Prepared,
+};
 use registry::{
     Command, CommandFamily, CommandKind,
     audit::history,
@@ -96,7 +100,7 @@ fn is_same_batch(ctx: &RequestContext, one: &Approval, other: &Approval) -> bool
                 | DomainExempt
         )
     );
-    let title = |it: &Approval| operations::command_title::of(&ctx.view, it.planned.as_deref()?, true);
+    let title = |it: &Approval| operations::auth::command_title::of(&ctx.view, it.planned.as_deref()?, true);
     is_joinable
         && one.command_name == other.command_name
         && one.author == other.author
@@ -332,9 +336,10 @@ async fn grant_forms(
 
     let hint = match approval.planned.as_deref() {
         Some(Command::BulkStart(_)) => ctx.t("approval-grant-job-hint"),
-        Some(Command::RegistrarMoveAll(it)) => {
-            ctx.t_args("approval-grant-move-hint", &[("command", operations::move_all_command(it).into())])
-        }
+        Some(Command::RegistrarMoveAll(it)) => ctx.t_args(
+            "approval-grant-move-hint",
+            &[("command", operations::auth::move_all_command(it).into())],
+        ),
         _ => ctx.t("approval-grant-hint"),
     };
     if together <= 1 {

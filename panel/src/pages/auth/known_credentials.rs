@@ -8,7 +8,10 @@ use crate::{
     request_context::RequestContext,
     routes::can_open,
 };
-use operations::{KnownCredentialView, ListKnownCredentials, Query};
+use operations::{
+    Query,
+    auth::{KnownCredentialView, ListKnownCredentials},
+};
 use registry::audit::known_credentials::KnownCredentialKind;
 
 pub fn path(user: &str) -> String {

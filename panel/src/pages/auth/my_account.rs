@@ -15,7 +15,7 @@ use crate::{
     page_response::{PageResponse, PageResult},
     request_context::{CurrentUser, RequestContext},
 };
-use operations::UpdateUser;
+use operations::auth::UpdateUser;
 use registry::{
     Command, Outcome, Refusal,
     auth::{

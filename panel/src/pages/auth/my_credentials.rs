@@ -17,7 +17,7 @@ use crate::{
     request_context::RequestContext,
     review::preview,
 };
-use operations::SetUserEmail;
+use operations::auth::SetUserEmail;
 use registry::{
     Command,
     auth::sign_in::{self, CredentialEdit, CredentialsUpdate},

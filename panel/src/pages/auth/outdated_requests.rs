@@ -15,7 +15,7 @@ use crate::{
     },
     routes::can_open,
 };
-use operations::{CommandDetails, Mutation, Prepared, RejectApproval};
+use operations::{Mutation, auth::RejectApproval, dry_run::CommandDetails, operation::Prepared};
 use registry::{
     Actor, Command, CommandFamily, CommandKind, ObjectKind, Outcome, Refusal,
     audit::history::{self, ChangeKind, PreviewDraft},

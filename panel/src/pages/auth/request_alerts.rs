@@ -47,7 +47,7 @@ fn is_about(
     // A measure names its case, and changes the domains of that.
     if kind == ObjectKind::Domain
         && let Some(command) = request.planned.as_deref()
-        && let Some((_, domains)) = operations::measure_of(&ctx.view, command)?
+        && let Some((_, domains)) = operations::cases::measure_of(&ctx.view, command)?
     {
         return Ok(domains.iter().any(|domain| domain.as_str() == name));
     }

@@ -10,7 +10,7 @@ use crate::{
     request_context::RequestContext,
     review::preview::{self, Dialog, ReasonForm},
 };
-use operations::SetRole;
+use operations::auth::SetRole;
 use registry::{
     ObjectKind,
     auth::{self, Permission, Role},

@@ -22,7 +22,8 @@ use crate::{
     server::percent_encode,
 };
 use operations::{
-    InviteUser, Query, RemoveUser, ResumeUser, SetUserEmail, ShowInvitation, SuspendUser, UpdateUser,
+    Query,
+    auth::{InviteUser, RemoveUser, ResumeUser, SetUserEmail, ShowInvitation, SuspendUser, UpdateUser},
 };
 use registry::{
     Command, ObjectKind, RegistrarId,

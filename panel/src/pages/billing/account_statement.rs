@@ -19,7 +19,7 @@ use crate::{
     request_context::RequestContext,
     review::preview::{self, Dialog, with_reason},
 };
-use operations::{BillingEffect, KnownPayment, PostPayment, SetAccount};
+use operations::billing::{BillingEffect, KnownPayment, PostPayment, SetAccount};
 use registry::{
     DAY_MS, DomainName, RegistrarId, Timestamp, TldId,
     auth::Permission,

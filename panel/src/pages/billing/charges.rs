@@ -12,7 +12,7 @@ use crate::{
     review::preview::{self, Dialog},
     server::percent_encode,
 };
-use operations::{NewEntry, PostEntries};
+use operations::billing::{NewEntry, PostEntries};
 use registry::{
     Command, RegistrarId,
     billing::{self, Currency, LedgerEntryKind, MANUAL_ENTRIES_MAX, Money, PostedEntry},

@@ -10,7 +10,7 @@ use crate::{
     request_context::RequestContext,
     review::preview::{self, Dialog, with_reason},
 };
-use operations::{CloseAccount, CurrencySwitch};
+use operations::{billing::CloseAccount, registrar::CurrencySwitch};
 use registry::{billing, registrar};
 
 form! {

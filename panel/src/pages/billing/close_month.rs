@@ -18,7 +18,10 @@ use crate::{
     routes::can_open,
     server::percent_encode,
 };
-use operations::{CloseMonth, Conversion, InvoiceView, MonthClosed, Workflow};
+use operations::{
+    Workflow,
+    billing::{CloseMonth, Conversion, InvoiceView, MonthClosed},
+};
 use registry::{
     auth,
     billing::{self, Currency, Decimal, InvoiceNumber, MissingInvoiceData},

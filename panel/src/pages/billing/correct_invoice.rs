@@ -10,7 +10,7 @@ use crate::{
     request_context::RequestContext,
     review::preview::{self, Dialog},
 };
-use operations::CorrectInvoice;
+use operations::billing::CorrectInvoice;
 use registry::billing::{self, BilledTo, InvoiceNumber};
 
 form! {

@@ -12,7 +12,7 @@ use crate::{
     },
     server::percent_encode,
 };
-use operations::PostEntry;
+use operations::billing::PostEntry;
 use registry::{billing, registrar};
 
 form! {
@@ -57,7 +57,8 @@ pub async fn submit(ctx: RequestContext) -> PageResult {
 
     let handle = ctx.path.get("handle");
     let done = format!("{}?in={}", account_path(&ctx), amount.currency);
-    let title = command_title::text(&ctx, &operations::command_title::manual_entry(handle, amount), handle);
+    let title =
+        command_title::text(&ctx, &operations::auth::command_title::manual_entry(handle, amount), handle);
     let dialog = Dialog::new(title.unwrap_or_default(), ctx.t("credit-post"), done);
     // The review names a likely duplicate before the user confirms.
     let entry = PostEntry {

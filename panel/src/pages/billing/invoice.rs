@@ -8,7 +8,7 @@ use crate::{
     page_response::{PageResponse, PageResult, csv},
     request_context::RequestContext,
 };
-use operations::format_rate;
+use finance::format_rate;
 use registry::{
     billing::{self, Invoice, InvoiceNumber, PaymentReference, STANDARD, Seller, TaxTreatment},
     registrar::PostalAddress,
@@ -57,7 +57,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         "xml" => {
             return Ok(PageResponse::Xml {
                 name: format!("invoice-{number}"),
-                text: operations::invoice_xml(&invoice),
+                text: finance::invoice_xml(&invoice),
             });
         }
         _ => {}

@@ -6,7 +6,7 @@ use crate::{
     pages,
     request_context::RequestContext,
 };
-use operations::KnownPayment;
+use operations::billing::KnownPayment;
 
 /// For a reference that is taken.
 pub fn error(ctx: &RequestContext, known: &KnownPayment) -> Alert {

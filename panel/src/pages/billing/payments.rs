@@ -19,8 +19,11 @@ use crate::{
 };
 use finance::StatementError;
 use operations::{
-    AcceptStatement, ApiError, AssignTransaction, BankTransactionStatus, BankTransactionView,
-    IgnoreTransaction, ImportStatement, ListBankTransactions, PlannedImport, Query, StatementImported,
+    ApiError, Query,
+    billing::{
+        AcceptStatement, AssignTransaction, BankTransactionStatus, BankTransactionView, IgnoreTransaction,
+        ImportStatement, ListBankTransactions, PlannedImport, StatementImported,
+    },
 };
 use registry::{
     Timestamp,
@@ -252,7 +255,7 @@ pub async fn import(ctx: RequestContext) -> PageResult {
 
 fn find(ctx: &RequestContext) -> Result<(u64, BankTransactionView), PageError> {
     let number = ctx.path.get("id").parse().map_err(|_| PageError::NotFound)?;
-    let found = operations::bank_transaction_view(&ctx.operation_context()?, &ctx.view, number)?;
+    let found = operations::billing::bank_transaction_view(&ctx.operation_context()?, &ctx.view, number)?;
     Ok((number, found.ok_or(PageError::NotFound)?))
 }
 

@@ -9,7 +9,7 @@ use crate::{
     request_context::RequestContext,
     review::effect_cards::format_amounts,
 };
-use operations::service_name;
+use operations::domain::service_name;
 use registry::{
     DomainName, Timestamp,
     billing::{Buyer, Currency, Discount, Price, PriceRow, PriceScope, Promotion, STANDARD},

@@ -14,7 +14,7 @@ use crate::{
     review::preview::{self, Dialog},
     routes::can_open,
 };
-use operations::{ReplacePolicy, service_name};
+use operations::{domain::service_name, tld::ReplacePolicy};
 use registry::{
     DomainName, Timestamp,
     billing::{Promotion, PromotionStatus},

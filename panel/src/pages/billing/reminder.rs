@@ -10,7 +10,7 @@ use crate::{
     review::preview::{self, Dialog},
     routes,
 };
-use operations::RemindInvoice;
+use operations::billing::RemindInvoice;
 use registry::billing::{self, Invoice, InvoiceNumber, InvoiceStatus};
 
 /// Adds the banner and the actions of an invoice, of which `open` is still to pay.

@@ -11,7 +11,7 @@ use crate::{
     review::preview::{self, Dialog},
     routes,
 };
-use operations::ReversePayment;
+use operations::billing::ReversePayment;
 use registry::{
     billing::{self, LedgerEntryKind, PostedEntry},
     engine::event::EventKey,

@@ -9,7 +9,11 @@ use crate::{
     request_context::RequestContext,
     review::preview::{self, Dialog},
 };
-use operations::{BankAccountView, DateTime, Query, SetSeller, ShowSeller};
+use operations::{
+    Query,
+    billing::{BankAccountView, SetSeller, ShowSeller},
+    values::DateTime,
+};
 use registry::{
     DAY_MS, Timestamp,
     billing::{self, Currency, Money},

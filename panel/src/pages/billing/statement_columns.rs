@@ -6,7 +6,7 @@ use crate::{
     request_context::RequestContext,
 };
 use finance::{ColumnRole, DATE_ORDERS, StatementFiles, StatementOptions, StatementTable, VALUE_MEANINGS};
-use operations::{CsvChoices, ImportStatement};
+use operations::billing::{CsvChoices, ImportStatement};
 
 /// The field that asks for this form instead of the review.
 pub const CHANGE: &str = "change-columns";

@@ -9,7 +9,10 @@ use crate::{
     page_response::PageResult,
     request_context::RequestContext,
 };
-use operations::{TAX_COLUMNS, TaxGap, TaxPeriod, TaxRowView};
+use operations::{
+    reports::{TAX_COLUMNS, TaxGap, TaxRowView},
+    values::TaxPeriod,
+};
 use registry::billing;
 
 form! {
@@ -37,7 +40,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let (count, gaps) = ctx
         .blocking(move |ctx| {
             let rows = billing::tax_rows(&ctx.view, period.months())?;
-            Ok::<_, PageError>((rows.len(), operations::tax_gaps(&ctx.view, period, &rows)?))
+            Ok::<_, PageError>((rows.len(), operations::reports::tax_gaps(&ctx.view, period, &rows)?))
         })
         .await?;
 

@@ -18,7 +18,10 @@ use crate::{
     request_context::RequestContext,
     review::warnings,
 };
-use operations::{BulkJobView, ListBulkJobs, Query};
+use operations::{
+    Query,
+    bulk::{BulkJobView, ListBulkJobs},
+};
 use registry::{
     Outcome, Timestamp,
     audit::{history::Author, selection::changed_objects},

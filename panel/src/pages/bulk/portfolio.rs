@@ -15,7 +15,11 @@ use crate::{
     },
     routes::can_open,
 };
-use operations::{BulkWorkSpec, ListKind, Mutation, PortfolioSpec, Query, ReviewBulkJob, StartBulkJob};
+use operations::{
+    Mutation, Query,
+    bulk::{BulkWorkSpec, PortfolioSpec, ReviewBulkJob, StartBulkJob},
+    values::ListKind,
+};
 use registry::bulk::BulkKind::{self, Contact, NameServer, Restore};
 
 const FORM_PATH: &str = "/bulk/portfolio";

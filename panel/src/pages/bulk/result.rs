@@ -15,7 +15,9 @@ use crate::{
     routes::can_open,
 };
 use operations::{
-    BulkJobDetails, BulkJobView, CancelBulkJob, Query, ShowBulkJob, bulk_job_items, command_title::bulk_job,
+    Query,
+    auth::command_title::bulk_job,
+    bulk::{BulkJobDetails, BulkJobView, CancelBulkJob, ShowBulkJob, bulk_job_items},
 };
 use registry::bulk::{BulkStart, UndoExtent, undone_since};
 

@@ -8,7 +8,7 @@ use crate::{
     request_context::RequestContext,
     review,
 };
-use operations::{BulkGroupView, BulkItemView, BulkReview};
+use operations::bulk::{BulkGroupView, BulkItemView, BulkReview};
 use registry::{
     audit::selection::ChangeType,
     bulk::{BulkField, BulkKind, BulkStart, BulkWork},

@@ -10,7 +10,10 @@ use crate::{
     request_context::RequestContext,
     review::bulk_preview::{self, BulkProposal, EDITED_MAX},
 };
-use operations::{Mutation, RequestTransfer, TransferLine, TransferListError, parse_transfer_list};
+use operations::{
+    Mutation,
+    domain::{RequestTransfer, TransferLine, TransferListError, parse_transfer_list},
+};
 use registry::{domain, types::authinfo::AuthProof};
 
 pub const PATH: &str = "/bulk/transfer";

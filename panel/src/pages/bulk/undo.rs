@@ -16,7 +16,8 @@ use crate::{
     routes::can_open,
 };
 use operations::{
-    BULK_GROUPS_MAX, BulkGroupView, BulkReview, BulkWorkSpec, Query, ReviewBulkJob, StartBulkJob,
+    Query,
+    bulk::{BULK_GROUPS_MAX, BulkGroupView, BulkReview, BulkWorkSpec, ReviewBulkJob, StartBulkJob},
 };
 use registry::CommandKind;
 use std::collections::BTreeSet;

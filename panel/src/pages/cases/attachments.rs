@@ -11,8 +11,8 @@ use crate::{
     review::preview::{self, Dialog},
 };
 use operations::{
-    AttachCaseFile, AttachmentView, CaseFile, DomainCaseDetails, DownloadCaseFile, EraseCaseFile, Query,
-    Workflow,
+    Query, Workflow,
+    cases::{AttachCaseFile, AttachmentView, CaseFile, DomainCaseDetails, DownloadCaseFile, EraseCaseFile},
 };
 use registry::cases;
 

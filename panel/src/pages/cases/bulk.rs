@@ -9,7 +9,7 @@ use crate::{
     request_context::RequestContext,
     review::preview::{self, Dialog},
 };
-use operations::{CloseDomainCases, MergeDomainCases};
+use operations::cases::{CloseDomainCases, MergeDomainCases};
 use registry::{
     cases::{self, CaseState},
     types::idn::unicode_name,

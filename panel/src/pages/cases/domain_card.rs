@@ -7,7 +7,7 @@ use crate::{
     pages::registry_lock,
     request_context::RequestContext,
 };
-use operations::{ListDomainCases, Query};
+use operations::{Query, cases::ListDomainCases};
 use registry::{
     DomainName,
     domain::Domain,

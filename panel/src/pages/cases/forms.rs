@@ -17,8 +17,13 @@ use crate::{
     },
 };
 use operations::{
-    AddCaseDomains, CloseDomainCase, DateTime, DsRecord, LiftMeasure, ListKind, MeasureOptions, Mutation,
-    NameList, OpenDomainCase, REFERRAL_HOURS, SetCaseDeadline, TakeMeasure,
+    Mutation,
+    cases::{
+        AddCaseDomains, CloseDomainCase, LiftMeasure, MeasureOptions, OpenDomainCase, REFERRAL_HOURS,
+        SetCaseDeadline, TakeMeasure,
+    },
+    domain::DsRecord,
+    values::{DateTime, ListKind, NameList},
 };
 use registry::{
     cases::{self, CaseOutcome, MeasureKind},

@@ -8,7 +8,7 @@ use crate::{
     page_response::PageResult,
     request_context::{Params, RequestContext},
 };
-use operations::{CASE_QUEUES, DomainCaseView, ListDomainCases};
+use operations::cases::{CASE_QUEUES, DomainCaseView, ListDomainCases};
 use registry::{
     Timestamp,
     cases::{self, CaseQueue},

@@ -17,7 +17,7 @@ use crate::{
     page_error::PageError,
     request_context::{Params, RequestContext},
 };
-use operations::DomainCaseView;
+use operations::cases::DomainCaseView;
 use registry::{
     Timestamp,
     auth::Permission,
@@ -53,7 +53,7 @@ impl FieldType for Audience {
     type Value = Vec<String>;
 
     fn widget(field: FieldBuilder<'_>) -> FieldBuilder<'_> {
-        let boxes = Choices::widget(field).select_words("abuse-notify-{}", operations::CASE_AUDIENCE);
+        let boxes = Choices::widget(field).select_words("abuse-notify-{}", operations::cases::CASE_AUDIENCE);
         boxes.hint("abuse-notify-hint")
     }
 

@@ -10,7 +10,10 @@ use crate::{
     request_context::RequestContext,
     review::preview,
 };
-use operations::{CASE_TEXT_MAX, ListKind, NameList, ReportedDomains, defang};
+use operations::{
+    cases::{CASE_TEXT_MAX, ReportedDomains, defang},
+    values::{ListKind, NameList},
+};
 use registry::{
     Actor, Command, EmailAddress, Refusal, Reply,
     cases::{Category, DomainCaseOpen},

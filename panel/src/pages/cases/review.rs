@@ -9,8 +9,10 @@ use crate::{
     review::preview::{self, Dialog},
 };
 use operations::{
-    ApiError, CaseEffect, NameList, Prepared, ReportedDomains, ShrinkStop, defang, measure_details,
-    shrink_stops,
+    ApiError,
+    cases::{CaseEffect, ReportedDomains, ShrinkStop, defang, measure_details, shrink_stops},
+    operation::Prepared,
+    values::NameList,
 };
 use registry::{auth::Permission, registry_lock::LockChange};
 

@@ -19,8 +19,11 @@ use crate::{
     review::preview,
 };
 use operations::{
-    AddCaseNote, AnswerCase, CaseDomainView, CaseEntryView, CaseStepKind, DomainCaseDetails, Query,
-    ShowDomainCase,
+    Query,
+    cases::{
+        AddCaseNote, AnswerCase, CaseDomainView, CaseEntryView, CaseStepKind, DomainCaseDetails,
+        ShowDomainCase,
+    },
 };
 use registry::{
     Timestamp,

@@ -10,7 +10,10 @@ use crate::{
     request_context::RequestContext,
     server::percent_encode,
 };
-use operations::{CaseStatistics, CaseStatisticsRow, CountDomainCases, Query};
+use operations::{
+    Query,
+    cases::{CaseStatistics, CaseStatisticsRow, CountDomainCases},
+};
 use registry::{MINUTE_MS, types::time::Month};
 
 /// The chart shows the last months of a longer period.

@@ -9,7 +9,7 @@ use crate::{
     i18n::format_count,
     request_context::RequestContext,
 };
-use operations::ClusterStatus;
+use operations::cluster::ClusterStatus;
 use registry::cluster::drill_results::{Drill, DrillNode};
 
 /// The most bars of writes.

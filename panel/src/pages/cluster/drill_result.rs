@@ -7,7 +7,7 @@ use crate::{
     page_error::PageError,
     request_context::RequestContext,
 };
-use operations::ClusterStatus;
+use operations::cluster::ClusterStatus;
 use registry::{
     Timestamp,
     cluster::drill_results::{self, Drill, DrillNode, DrillVerdict},

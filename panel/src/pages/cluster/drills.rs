@@ -7,7 +7,7 @@ use crate::{
     page_response::{PageResponse, PageResult},
     request_context::RequestContext,
 };
-use operations::DrillKind;
+use operations::cluster::DrillKind;
 use registry::auth::Permission;
 
 const KINDS: [DrillKind; 11] = [

@@ -5,7 +5,7 @@ use crate::{
     i18n::format_count,
     request_context::RequestContext,
 };
-use operations::{AwaitedNode, ClusterStatus, MemberState, MemberStatus, NodeHealth};
+use operations::cluster::{AwaitedNode, ClusterStatus, MemberState, MemberStatus, NodeHealth};
 use std::cmp::Reverse;
 
 /// Of each node, so that one can't hide the others.

@@ -4,7 +4,10 @@ use crate::{
     components::{Card, Cell, Column, Inline, Line, Section, Severity, Shape, Table},
     request_context::RequestContext,
 };
-use operations::{ClusterStatus, DateTime, JobView};
+use operations::{
+    cluster::{ClusterStatus, JobView},
+    values::DateTime,
+};
 
 /// Shows the jobs that need attention, the overdue ones first. The others are folded away.
 pub async fn card(ctx: &RequestContext, cluster: &ClusterStatus) -> Card {

@@ -8,7 +8,7 @@ use crate::{
     components::{Chart, chart::ChartElement},
     request_context::RequestContext,
 };
-use operations::{ClusterStatus, MemberState, MemberStatus};
+use operations::cluster::{ClusterStatus, MemberState, MemberStatus};
 use registry::cluster::node::NodeRole;
 
 /// Three fit a phone.

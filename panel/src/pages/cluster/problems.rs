@@ -5,7 +5,7 @@ use crate::{
     i18n::Arg,
     request_context::RequestContext,
 };
-use operations::{ClusterStatus, NodeProblem, WriteStallCause};
+use operations::cluster::{ClusterStatus, NodeProblem, WriteStallCause};
 
 pub fn alerts(ctx: &RequestContext, cluster: &ClusterStatus) -> Vec<Block> {
     let mut alerts: Vec<Block> =

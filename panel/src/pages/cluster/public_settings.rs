@@ -8,7 +8,7 @@ use crate::{
     request_context::RequestContext,
     review::preview::{self, Dialog, ReasonForm, with_reason},
 };
-use operations::UpdatePublicSettings;
+use operations::cluster::UpdatePublicSettings;
 use registry::repository::public_settings::{self, PublicSettings};
 
 const PATH: &str = "/public-settings";

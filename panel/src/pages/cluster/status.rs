@@ -14,7 +14,10 @@ use crate::{
     request_context::RequestContext,
     server,
 };
-use operations::{ClusterStatus, ElectionRecord, MemberState, NodeProblem};
+use operations::{
+    cluster::{ClusterStatus, MemberState, NodeProblem},
+    node_control::ElectionRecord,
+};
 use registry::{
     DAY_MS, Timestamp, auth::Permission, billing, cluster::drill_results::Drill, engine::scheduler,
     mail::outbox, repository::restore_hold, tld,
@@ -154,8 +157,9 @@ fn job_properties(ctx: &RequestContext) -> Result<Vec<Property>, PageError> {
         properties.push(Property::new(ctx.t("menu-invoices"), text));
     }
     if let Some(at) = restore_hold::since(&ctx.view)? {
-        let line = Line::from(since("jobs-paused", at))
-            .and(Inline::Code(operations::command_hint::complete("namingo-admin restore-hold resume")));
+        let line = Line::from(since("jobs-paused", at)).and(Inline::Code(
+            operations::values::command_hint::complete("namingo-admin restore-hold resume"),
+        ));
         properties.push(Property::new(ctx.t("jobs"), line));
     }
     Ok(properties)

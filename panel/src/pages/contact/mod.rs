@@ -28,7 +28,7 @@ use crate::{
     review::preview::{self, Dialog, ReasonForm},
     server::percent_encode,
 };
-use operations::{CreateContact, DeleteContact, ReplaceContactData, RevealContact, find_contacts};
+use operations::contact::{CreateContact, DeleteContact, ReplaceContactData, RevealContact, find_contacts};
 use registry::{
     Command, ContactId, DomainName, ObjectKind,
     auth::Permission,
@@ -180,7 +180,7 @@ pub async fn find_own(
             }
             Ok((found.contacts.into_iter().map(|(_, contact, data)| (contact, data)).collect(), found.next))
         }
-        Err(error) if error.kind == operations::ApiErrorKind::BadRequest => Ok((Vec::new(), None)),
+        Err(error) if error.kind == operations::api_error::ApiErrorKind::BadRequest => Ok((Vec::new(), None)),
         Err(error) => Err(error.into()),
     }
 }
@@ -207,7 +207,7 @@ pub fn public_name(contact: &Contact) -> Option<String> {
 pub fn add_personal_data(
     ctx: &RequestContext,
     command: &Command,
-    object: &mut operations::RecordDiff,
+    object: &mut operations::comparison::RecordDiff,
 ) -> Result<(), PageError> {
     let (handle, prepared) = match command {
         Command::ContactCreate(create) => (&create.handle, Some(&create.data)),

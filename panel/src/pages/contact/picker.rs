@@ -11,7 +11,7 @@ use crate::{
     },
     request_context::RequestContext,
 };
-use operations::{ApiErrorKind, SearchContacts, Workflow};
+use operations::{Workflow, api_error::ApiErrorKind, contact::SearchContacts};
 use registry::{
     RegistrarId,
     auth::Permission,

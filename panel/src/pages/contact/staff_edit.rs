@@ -11,7 +11,7 @@ use crate::{
     request_context::RequestContext,
     review::preview,
 };
-use operations::RevealContact;
+use operations::contact::RevealContact;
 use registry::{ContactId, HOUR_MS, Timestamp, auth::Permission, contact::Contact};
 use serde::{Deserialize, Serialize};
 

@@ -10,7 +10,7 @@ use crate::{
     review::preview::{self, Dialog},
     row_limit::RowLimit,
 };
-use operations::DecideContactTransfer;
+use operations::contact::DecideContactTransfer;
 use registry::{
     ContactId, RegistrarId, Timestamp,
     auth::Permission,

@@ -8,7 +8,7 @@ use crate::{
     request_context::RequestContext,
     review::preview,
 };
-use operations::{EventPayload, Prepared};
+use operations::{operation::Prepared, webhook::EventPayload};
 use registry::{
     Command, Timestamp,
     auth::Permission,

@@ -14,7 +14,10 @@ use crate::{
     request_context::{Params, RequestContext},
     review::preview,
 };
-use operations::{CreateApiToken, DateTime, RevokeApiToken};
+use operations::{
+    auth::{CreateApiToken, RevokeApiToken},
+    values::DateTime,
+};
 use registry::{
     RegistrarId,
     auth::{

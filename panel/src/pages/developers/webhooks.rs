@@ -12,7 +12,7 @@ use crate::{
     request_context::RequestContext,
     review::preview,
 };
-use operations::{Prepared, WebhookTarget};
+use operations::{operation::Prepared, webhook::WebhookTarget};
 use registry::{
     Command,
     types::url,

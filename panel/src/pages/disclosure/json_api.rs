@@ -75,7 +75,7 @@ pub async fn create(mut ctx: RequestContext) -> PageResult {
 
     sign_in.client.user = Some(format!("requester {name}"));
     sign_in.record();
-    ctx.log = operations::RequestLog::new(sign_in.client, &sign_in.action);
+    ctx.log = operations::audit::RequestLog::new(sign_in.client, &sign_in.action);
 
     let body: RequestBody = match serde_json::from_str(ctx.form.raw("")) {
         Ok(body) => body,

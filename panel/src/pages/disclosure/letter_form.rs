@@ -13,7 +13,7 @@ use crate::{
     review::preview::{self, Dialog},
     routes::can_open,
 };
-use operations::{DateTime, EnterDisclosure};
+use operations::{disclosure::EnterDisclosure, values::DateTime};
 use registry::{
     DomainName, Outcome, Reply,
     disclosure::{self, DisclosureApplication, DisclosureEnter, DisclosureState, DocumentKind},

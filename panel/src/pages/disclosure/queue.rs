@@ -21,7 +21,7 @@ use crate::{
     review::preview::{self, Dialog},
     row_limit::RowLimit,
 };
-use operations::{ApproveDisclosure, ProposeDisclosure, ShowDisclosure};
+use operations::disclosure::{ApproveDisclosure, ProposeDisclosure, ShowDisclosure};
 use registry::{
     Command, DisclosureId, Freshness, HOUR_MS, Outcome,
     auth::Permission,

@@ -9,7 +9,10 @@ use crate::{
     request_context::{Params, RequestContext},
     review::preview::{self, Dialog},
 };
-use operations::{CloseRequesterAccount, OpenRequesterAccount, Secret, SetRequesterToken};
+use operations::{
+    disclosure::{CloseRequesterAccount, OpenRequesterAccount, SetRequesterToken},
+    values::Secret,
+};
 use registry::{
     auth::Permission,
     disclosure::{self, RequesterAccount},

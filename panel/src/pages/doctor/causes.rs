@@ -1,6 +1,6 @@
 //! Groups findings by their cause, for display. Each finding keeps its ID, its message and its own acceptance.
 
-use operations::DoctorFinding;
+use operations::doctor::DoctorFinding;
 use registry::Timestamp;
 use std::collections::BTreeMap;
 
@@ -38,8 +38,11 @@ fn general_message(finding: &DoctorFinding) -> String {
 mod tests {
     use super::*;
     use operations::{
-        FindingStatus::{self, Failure, Unknown, Warning},
-        FindingText, text,
+        doctor::{
+            FindingStatus::{self, Failure, Unknown, Warning},
+            FindingText,
+        },
+        text,
     };
 
     fn finding(id: &str, status: FindingStatus, message: FindingText) -> DoctorFinding {

@@ -20,8 +20,11 @@ use crate::{
     routes,
 };
 use operations::{
-    AcceptFinding, DoctorFinding, DoctorReport, FindingStatus, Query, ReopenFinding, RunDoctor,
-    last_doctor_report, run_doctor,
+    Query,
+    doctor::{
+        AcceptFinding, DoctorFinding, DoctorReport, FindingStatus, ReopenFinding, RunDoctor,
+        last_doctor_report, run_doctor,
+    },
 };
 use registry::{auth::Permission, engine::defect};
 use remedy::{remedy, with_code};

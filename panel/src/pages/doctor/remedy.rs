@@ -7,7 +7,7 @@ use crate::{
     request_context::RequestContext,
     routes::can_open,
 };
-use operations::{DoctorFinding, RemedyForm};
+use operations::doctor::{DoctorFinding, RemedyForm};
 use registry::{audit::mass_changes, auth::Permission};
 
 /// What to do, or who has accepted the finding and why.

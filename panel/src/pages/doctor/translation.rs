@@ -1,7 +1,7 @@
 //! Writes a finding's message or step in the user's language.
 
 use crate::i18n::{Arg, Texts};
-use operations::{FilledVariable, FindingText};
+use operations::doctor::{FilledVariable, FindingText};
 
 pub fn translate(texts: Texts, text: &FindingText) -> String {
     text.render(&|id, values| texts.t_args(&format!("doctor-text-{id}"), &args(values)))

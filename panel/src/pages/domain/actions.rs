@@ -23,8 +23,13 @@ use crate::{
     routes::can_open,
 };
 use operations::{
-    ApiError, CancelTransfer, ContactLink, DecideTransfer, DeleteDomain, Mutation, Prepared, RenewDomain,
-    RestoreDomain, Secret, SetAuthInfo, StatusPreset, UpdateDomain,
+    ApiError, Mutation,
+    domain::{
+        CancelTransfer, ContactLink, DecideTransfer, DeleteDomain, RenewDomain, RestoreDomain, SetAuthInfo,
+        StatusPreset, UpdateDomain,
+    },
+    operation::Prepared,
+    values::Secret,
 };
 use registry::{
     ContactId, DomainName, Refusal,

@@ -159,7 +159,7 @@ fn check_availability(
         .and(launch_fields::tags(ctx, name)?)
         .and(renewal_note)
         .and(no_price);
-    if ctx.is_staff() && operations::lacks_funds(&ctx.view, buyer, first_year)? {
+    if ctx.is_staff() && operations::domain::lacks_funds(&ctx.view, buyer, first_year)? {
         status = status.and(Inline::warning(ctx.t("available-lacks-funds")));
     }
     Ok(Availability { is_available: true, status, first_year, is_standard })
@@ -176,7 +176,7 @@ fn staff_price(
     {
         return Ok(None);
     }
-    Ok(operations::create_price(&ctx.view, buyer, name, years)?)
+    Ok(operations::domain::create_price(&ctx.view, buyer, name, years)?)
 }
 
 /// Says why, if only staff can register the name.

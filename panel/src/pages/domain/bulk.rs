@@ -14,7 +14,7 @@ use crate::{
     request_context::RequestContext,
     review::bulk_preview::{self, BulkProposal, EDITED_MAX},
 };
-use operations::ListKind;
+use operations::values::ListKind;
 use registry::{DomainName, auth::Permission, domain};
 
 /// The other actions need details for each domain.

@@ -23,7 +23,11 @@ use crate::{
     },
 };
 use operations::{
-    ApiError, ContactLink, CreateContact, CreateDomain, ListKind, Mutation, Prepared, UpdateDomain,
+    ApiError, Mutation,
+    contact::CreateContact,
+    domain::{ContactLink, CreateDomain, UpdateDomain},
+    operation::Prepared,
+    values::ListKind,
 };
 use registry::{
     Command, RegistrarId,

@@ -5,7 +5,10 @@ use crate::{
     forms::{self, Edited, FieldBuilder, Text},
     request_context::RequestContext,
 };
-use operations::{ApiError, CreateDomain, DsRecord, UpdateDomain};
+use operations::{
+    ApiError,
+    domain::{CreateDomain, DsRecord, UpdateDomain},
+};
 use registry::{domain::Domain, tld::DnssecInterface, types::pasted_record};
 
 const NAME: &str = "ds";

@@ -10,7 +10,10 @@ use crate::{
     request_context::RequestContext,
     review::preview::{self, Dialog},
 };
-use operations::{ListExpiryExemptions, Query, SetExpiryExemption};
+use operations::{
+    Query,
+    domain::{ListExpiryExemptions, SetExpiryExemption},
+};
 use registry::{auth::Permission, domain::DomainStage, types::idn};
 
 form! {

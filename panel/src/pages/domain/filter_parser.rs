@@ -32,10 +32,10 @@ fn name_pattern(word: &str) -> String {
 /// Reads a date, or a time span from now.
 fn parse_time(text: &str, now: Timestamp) -> Option<Timestamp> {
     // `14:02:07` would also be a span of 14 hours.
-    if operations::parse_time_of_day(text, now).is_some() {
+    if operations::values::parse_time_of_day(text, now).is_some() {
         return None;
     }
-    operations::parse_time(text).or_else(|| text.parse().ok().map(|span| now.after(span)))
+    operations::values::parse_time(text).or_else(|| text.parse().ok().map(|span| now.after(span)))
 }
 
 #[cfg(test)]

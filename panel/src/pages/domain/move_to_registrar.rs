@@ -14,7 +14,7 @@ use crate::{
         preview::{self, Dialog},
     },
 };
-use operations::MoveDomain;
+use operations::domain::MoveDomain;
 use registry::{Actor, DomainName, domain, registrar, types::idn};
 
 form! {
@@ -48,7 +48,7 @@ pub async fn submit(ctx: RequestContext) -> PageResult {
     let MoveForm { to, reason } = MoveForm::parse(&ctx).or_show(&page)?;
     let name = name_in_path(&ctx)?;
 
-    let title = command_title::text(&ctx, &operations::command_title::transfer(&to), name.as_str())
+    let title = command_title::text(&ctx, &operations::auth::command_title::transfer(&to), name.as_str())
         .unwrap_or_default();
     let dialog =
         Dialog::new(title, ctx.t("move-domain"), path(name.as_str())).explain(ctx.t("move-domain-text"));

@@ -7,7 +7,7 @@ use crate::{
     pages,
     request_context::RequestContext,
 };
-use operations::{CreateHost, Mutation};
+use operations::{Mutation, host::CreateHost};
 use registry::{
     Command, DomainName,
     host::{self, HostCreate},

@@ -14,8 +14,11 @@ use crate::{
     routes,
 };
 use operations::{
-    ApproveCreate, ListPendingCreates, PENDING_CREATES_LISTED_MAX, PendingCreateView, Query, RejectCreate,
-    RevealContact,
+    Query,
+    contact::RevealContact,
+    domain::{
+        ApproveCreate, ListPendingCreates, PENDING_CREATES_LISTED_MAX, PendingCreateView, RejectCreate,
+    },
 };
 use registry::{
     DomainName,

@@ -12,7 +12,7 @@ use crate::{
     request_context::RequestContext,
     review::preview::{self, Dialog},
 };
-use operations::RequestTransfer;
+use operations::domain::RequestTransfer;
 use registry::{
     CommandKind, DomainName, ObjectKind, Refusal,
     auth::Permission,

@@ -13,7 +13,11 @@ use crate::{
     },
 };
 use decoding::Encoding;
-use operations::{AllocateAuction, AuctionWinner, CheckAuction, FileDiagnostic, Mutation, Query};
+use operations::{
+    Mutation, Query,
+    launch::{AllocateAuction, AuctionWinner, CheckAuction},
+    tld::FileDiagnostic,
+};
 use registry::types::idn;
 use spreadsheet::{Error, TableNotice, TableReader, TableSource};
 

@@ -17,7 +17,7 @@ use crate::{
     request_context::RequestContext,
     routes,
 };
-use operations::ApplicationView;
+use operations::launch::ApplicationView;
 use registry::{
     auth::Permission,
     billing::LaunchPhase,

@@ -12,7 +12,7 @@ use crate::{
     request_context::RequestContext,
     review::preview::{self, Dialog},
 };
-use operations::{AllocateApplication, ApplicationView, RejectApplication, WithdrawApplication};
+use operations::launch::{AllocateApplication, ApplicationView, RejectApplication, WithdrawApplication};
 use registry::{
     auth::Permission,
     billing::Money,

@@ -9,7 +9,7 @@ use crate::{
     request_context::{Params, RequestContext},
     review::preview::{self, Dialog},
 };
-use operations::{CancelMaintenance, ScheduleMaintenance, UpdateMaintenance};
+use operations::notices::{CancelMaintenance, ScheduleMaintenance, UpdateMaintenance};
 use registry::{
     Timestamp,
     notices::{Impact, Maintenance, MaintenancePlan},

@@ -12,7 +12,7 @@ use crate::{
     request_context::RequestContext,
     routes::can_open,
 };
-use operations::{ListNotices, Query};
+use operations::{Query, notices::ListNotices};
 use registry::{
     Command,
     auth::Permission,

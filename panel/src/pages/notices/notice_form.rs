@@ -9,7 +9,7 @@ use crate::{
     request_context::RequestContext,
     review::preview::{self, Dialog},
 };
-use operations::SendNotice;
+use operations::notices::SendNotice;
 
 const NEW: &str = "/notices/new";
 

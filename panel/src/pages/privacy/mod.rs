@@ -18,8 +18,12 @@ use crate::{
     stored_texts,
 };
 use operations::{
-    ApiError, DateTime, EraseDataSubject, HoldingView, Mutation, PersonalField, ShowDataSubject,
-    ShowRegistrantHistory, SubjectRecord, UpdateSettings, Workflow,
+    ApiError, Mutation, Workflow,
+    privacy::{
+        EraseDataSubject, HoldingView, PersonalField, ShowDataSubject, ShowRegistrantHistory, SubjectRecord,
+    },
+    tld::UpdateSettings,
+    values::DateTime,
 };
 use parking_lot::Mutex;
 use registry::{auth::Permission, repository::RetentionSettings};

@@ -11,7 +11,7 @@ use crate::{
     server::percent_encode,
 };
 use command_log::CommandSearch;
-use operations::EppSessions;
+use operations::node_control::EppSessions;
 use registry::{
     DAY_MS, RegistrarId, Timestamp, audit::daily_usage_counts, auth::Permission, billing,
     registrar::Registrar, types::time, view::DomainFilter,

@@ -10,7 +10,7 @@ use crate::{
     request_context::RequestContext,
     routes::can_open,
 };
-use operations::DomainsAtRisk;
+use operations::registrar::DomainsAtRisk;
 use registry::{DomainName, auth::Permission, registrar, types::idn::unicode_name};
 
 /// How many domains a task names.

@@ -11,7 +11,11 @@ use crate::{
     review::preview::{self, Dialog},
     routes::can_open,
 };
-use operations::{CredentialView, ListCredentials, Query, RevokeApiToken};
+use operations::{
+    Query,
+    auth::RevokeApiToken,
+    registrar::{CredentialView, ListCredentials},
+};
 use registry::{auth::api_token, registrar, registrar::CredentialKind};
 
 const ORPHANED_PATH: &str = "/orphaned-tokens";

@@ -8,7 +8,7 @@ use crate::{
     request_context::RequestContext,
     review::preview::{self, Dialog, ReasonForm, with_reason},
 };
-use operations::UpdateSettings;
+use operations::tld::UpdateSettings;
 use registry::registrar::WriteBudget;
 
 pub const PATH: &str = "/write-budget";

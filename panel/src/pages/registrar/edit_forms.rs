@@ -11,8 +11,10 @@ use crate::{
     review::preview::{self, Dialog, ReasonForm, with_reason},
 };
 use operations::{
-    Mutation, RegistrarAddress, Secret, SetBillingProfile, SetRegistrarPassword, UpdateRegistrar,
-    address_view, values::phone_number,
+    Mutation,
+    billing::SetBillingProfile,
+    registrar::{RegistrarAddress, SetRegistrarPassword, UpdateRegistrar, address_view},
+    values::{Secret, phone_number},
 };
 use registry::registrar::{PostalAddress, Registrar, RegistrarProfile};
 

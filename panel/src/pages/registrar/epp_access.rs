@@ -17,7 +17,12 @@ use crate::{
     review::preview::{self, Dialog, ReasonForm},
 };
 use ipnet::IpNet;
-use operations::{CertificateError, ClientCertificate, EppEndpoint, Mutation, UpdateRegistrar};
+use operations::{
+    Mutation,
+    node_control::EppEndpoint,
+    registrar::UpdateRegistrar,
+    values::{CertificateError, ClientCertificate},
+};
 use registry::{
     RegistrarId,
     auth::Permission,

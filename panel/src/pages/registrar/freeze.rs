@@ -14,7 +14,10 @@ use crate::{
     routes::can_open,
 };
 use data_encoding::BASE64URL_NOPAD;
-use operations::{FreezeRegistrar, Secret, UnfreezeRegistrar};
+use operations::{
+    registrar::{FreezeRegistrar, UnfreezeRegistrar},
+    values::Secret,
+};
 use registry::{
     RegistrarId,
     auth::Permission,

@@ -8,7 +8,7 @@ use crate::{
     request_context::RequestContext,
     routes::can_open,
 };
-use operations::ClusterLoad;
+use operations::node_control::ClusterLoad;
 use registry::{
     RegistrarId,
     registrar::{self, LoadCounts, WriteBudget},

@@ -29,8 +29,10 @@ use crate::{
     review::preview::{self, Dialog, ReasonForm, with_reason},
 };
 use operations::{
-    DateTime, DeleteRegistrar, DomainsAtRisk, Mutation, ResumeRegistrar, RevokeRegistrarAttestations,
-    SuspendRegistrar, UpdateRegistrar,
+    Mutation,
+    registrar::{DeleteRegistrar, DomainsAtRisk, ResumeRegistrar, SuspendRegistrar, UpdateRegistrar},
+    values::DateTime,
+    verification::RevokeRegistrarAttestations,
 };
 use registry::{
     DAY_MS, ObjectKind, RegistrarId,

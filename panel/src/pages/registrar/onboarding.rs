@@ -9,7 +9,11 @@ use crate::{
     request_context::RequestContext,
     review::preview::{self, Dialog, with_reason},
 };
-use operations::{AccreditRegistrar, CreateRegistrar, InviteUser, RegistrarAddress, Secret};
+use operations::{
+    auth::{AccreditRegistrar, InviteUser},
+    registrar::{CreateRegistrar, RegistrarAddress},
+    values::Secret,
+};
 use registry::{
     auth::{Permission, Role},
     types::dnssec::hex,

@@ -20,9 +20,12 @@ use crate::{
     review::preview::{self, Dialog},
 };
 use operations::{
-    ApiError, CancelLockRequest, EndRegistryLock, LOCKS_LISTED_MAX, ListRegistryLocks, Mutation,
-    OverrideLockRequest, Query, RegistryLockView, RelockDomain, RemoveRegistryLock, ReplaceLockContacts,
-    RequestRegistryLock, RequestUnlock, ShowRegistryLock,
+    ApiError, Mutation, Query,
+    registry_lock::{
+        CancelLockRequest, EndRegistryLock, LOCKS_LISTED_MAX, ListRegistryLocks, OverrideLockRequest,
+        RegistryLockView, RelockDomain, RemoveRegistryLock, ReplaceLockContacts, RequestRegistryLock,
+        RequestUnlock, ShowRegistryLock,
+    },
 };
 use registry::{
     Actor, DomainName,

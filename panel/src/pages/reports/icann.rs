@@ -14,8 +14,11 @@ use crate::{
     review::preview::{self, Dialog},
 };
 use operations::{
-    DecideExemption, MonthlyReportStatus, MonthlyReportView, MonthlyReportsView, Mutation, Query,
-    SendMonthlyReports, SetDisputes, SetDnsFigures, ShowMonthlyReports,
+    Mutation, Query,
+    reports::{
+        DecideExemption, MonthlyReportStatus, MonthlyReportView, MonthlyReportsView, SendMonthlyReports,
+        SetDisputes, SetDnsFigures, ShowMonthlyReports,
+    },
 };
 use registry::{
     DomainName,

@@ -12,7 +12,9 @@ use crate::{
     server::percent_encode,
 };
 use operations::{
-    AddQueryRule, DateTime, ListQueryRules, Query, QueryRuleView, RemoveQueryRule, ShowTraffic,
+    Query,
+    cluster::{AddQueryRule, ListQueryRules, QueryRuleView, RemoveQueryRule, ShowTraffic},
+    values::DateTime,
 };
 use registry::repository::query_rules::QueryService;
 

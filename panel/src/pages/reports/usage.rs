@@ -9,7 +9,7 @@ use crate::{
     pages::{billing::account_statement::month_name, cluster::fleet, registrar::load},
     request_context::RequestContext,
 };
-use operations::{ClusterStatus, MemberStatus};
+use operations::cluster::{ClusterStatus, MemberStatus};
 use registry::{
     auth::Permission,
     reports::{self, Counter},

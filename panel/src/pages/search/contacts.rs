@@ -10,7 +10,7 @@ use crate::{
     request_context::RequestContext,
     server::percent_encode,
 };
-use operations::{ApiErrorKind, SearchContacts, Workflow};
+use operations::{Workflow, api_error::ApiErrorKind, contact::SearchContacts};
 use registry::{auth::Permission, contact::ContactSearch};
 
 /// The most domains in a row.

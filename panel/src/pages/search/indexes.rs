@@ -3,7 +3,7 @@
 //! counts towards nobody's fair share.
 
 use crate::{page_error::PageError, pages::contact, request_context::RequestContext};
-use operations::update_contact_index;
+use operations::contact::update_contact_index;
 use registry::{
     auth::Permission,
     view::{

@@ -12,7 +12,7 @@ use crate::{
     review::preview::{self, Dialog},
     routes::can_open,
 };
-use operations::{CloseTld, OpenTld};
+use operations::tld::{CloseTld, OpenTld};
 use registry::{DomainName, tld::Policy};
 
 form! {

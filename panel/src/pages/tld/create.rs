@@ -9,7 +9,11 @@ use crate::{
     request_context::RequestContext,
     review::preview,
 };
-use operations::{ContactModel, ContactType, CreateTld, Mutation, PolicyExample, SaveDraft};
+use operations::{
+    Mutation,
+    domain::ContactType,
+    tld::{ContactModel, CreateTld, PolicyExample, SaveDraft},
+};
 use registry::{
     Command, Reply,
     contact::ContactRole,

@@ -6,7 +6,7 @@ use crate::{
     page_error::PageError,
     request_context::RequestContext,
 };
-use operations::SecondaryView;
+use operations::zone::SecondaryView;
 use registry::{DomainName, tld::Policy};
 
 pub fn card(ctx: &RequestContext, name: &DomainName, policy: &Policy) -> Result<Card, PageError> {

@@ -34,7 +34,7 @@ use crate::{
     request_context::RequestContext,
     review::preview::{self, Dialog},
 };
-use operations::DeleteTld;
+use operations::tld::DeleteTld;
 use registry::{
     DomainName, ObjectKind,
     tld::{self, Policy, Tld, TransferCost},

@@ -10,7 +10,7 @@ use crate::{
     request_context::RequestContext,
     review::preview::{self, Dialog},
 };
-use operations::PauseTld;
+use operations::tld::PauseTld;
 use registry::{
     DomainName,
     auth::Permission,

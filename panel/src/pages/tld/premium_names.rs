@@ -3,7 +3,7 @@
 use super::price_rows;
 use crate::{components::Line, forms::pasted_names, request_context::RequestContext};
 use decoding::Encoding;
-use operations::label_list_columns::{self, normalize_label};
+use operations::tld::label_list_columns::{self, normalize_label};
 use registry::{
     billing::STANDARD,
     tld::Policy,

@@ -19,8 +19,11 @@ use crate::{
     },
 };
 use operations::{
-    ListKind, Mutation, NameList, ReleaseLabels, ReservationKind, ReserveLabels, SetPremiumClasses,
-    label_list_columns::normalize_label,
+    Mutation,
+    tld::{
+        ReleaseLabels, ReservationKind, ReserveLabels, SetPremiumClasses, label_list_columns::normalize_label,
+    },
+    values::{ListKind, NameList},
 };
 use registry::{
     DomainName,

@@ -17,7 +17,10 @@ use crate::{
     review::preview::{self, Dialog},
     row_limit::RowLimit,
 };
-use operations::{ExtendCase, HoldCase, Mutation, OpenCase, ReviewClaims, WithdrawCase};
+use operations::{
+    Mutation,
+    verification::{ExtendCase, HoldCase, OpenCase, ReviewClaims, WithdrawCase},
+};
 use registry::{
     ContactId, DAY_MS, DomainName, Timestamp,
     auth::Permission,

@@ -14,8 +14,11 @@ use crate::{
     review::preview,
 };
 use operations::{
-    CheckDelegation, DelegationScanView, DnsProblem, FaultyDelegation, ListDelegationFindings, Mutation,
-    Query, SetCdsOptOut, StartDelegationScan, Workflow, finding_views,
+    Mutation, Query, Workflow,
+    zone::{
+        CheckDelegation, DelegationScanView, DnsProblem, FaultyDelegation, ListDelegationFindings,
+        SetCdsOptOut, StartDelegationScan, finding_views,
+    },
 };
 use registry::{
     DomainName,

@@ -6,7 +6,10 @@ use crate::{
     page_response::PageResult,
     request_context::RequestContext,
 };
-use operations::{ListZones, Query, SecondaryView, SigningView, ZoneKeyView, ZoneState, ZoneView};
+use operations::{
+    Query,
+    zone::{ListZones, SecondaryView, SigningView, ZoneKeyView, ZoneState, ZoneView},
+};
 use registry::zone::{KeyRole, NextStepKind};
 
 pub async fn show(ctx: RequestContext) -> PageResult {

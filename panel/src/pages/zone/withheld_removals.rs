@@ -12,7 +12,7 @@ use crate::{
     review::preview::{self, Dialog},
     routes::can_open,
 };
-use operations::{DecideZone, PublicationDecision, ReleaseRemovals};
+use operations::zone::{DecideZone, PublicationDecision, ReleaseRemovals};
 use registry::{
     DomainName, registrar, view,
     zone::{self, PublishedZone, RemovalSource},

@@ -11,7 +11,7 @@ use crate::{
     pages::{billing::promotions, tld::policy_keys},
     request_context::RequestContext,
 };
-use operations::PolicyChange;
+use operations::tld::PolicyChange;
 use registry::{
     Command, DomainName,
     billing::PricedCommand,

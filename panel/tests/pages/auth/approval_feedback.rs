@@ -1,7 +1,7 @@
 //! What the author and the approver of a request learn from each other, and where a waiting request shows.
 
 use crate::harness::{Harness, add_user, assert_has, assert_lacks, confirm};
-use operations::approval_request;
+use operations::auth::approval_request;
 use registry::{
     Command, DAY_MS,
     auth::{Role, approval},

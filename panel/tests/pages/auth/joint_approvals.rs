@@ -1,7 +1,7 @@
 //! Approving several requests together leaves the same records as approving them one by one.
 
 use crate::harness::{self, Harness, TestResponse, add_user, assert_has, confirm};
-use operations::approval_request;
+use operations::auth::approval_request;
 use registry::{
     Actor, Command, CommandKind, ObjectKind, Outcome, SvTrid,
     audit::history::{self, HistoryEntry},

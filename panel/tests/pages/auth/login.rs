@@ -2,7 +2,7 @@
 
 use crate::harness::{Harness, REPOSITORY, TestResponse, hidden_field};
 use futures_util::future::join_all;
-use operations::{Context, Query, ShowUser};
+use operations::{Context, Query, auth::ShowUser};
 use registry::{
     Command, Timestamp,
     auth::{self, TotpSecret, UserSecrets},

@@ -102,10 +102,10 @@ async fn a_second_promotion_is_added_to_the_first() {
         let dates = format!("from = 2026-0{month}-01T00:00:00Z, until = 2026-0{month}-28T00:00:00Z");
         let text = format!("zone = 'shop'\npromotion = [{{ name = '{name}', {dates}, percent = 10 }}]");
         let policy =
-            Policy { promotion: operations::read_policy(&text).policy.promotion, ..shop.policy.clone() };
+            Policy { promotion: operations::tld::read_policy(&text).policy.promotion, ..shop.policy.clone() };
         let set =
             PolicySet { tld: "shop".into(), revision: shop.row, policy, checked_at: Some(harness.index()) };
-        harness.run_ok(&author, operations::approval_request(Command::PolicySet(Box::new(set))));
+        harness.run_ok(&author, operations::auth::approval_request(Command::PolicySet(Box::new(set))));
     }
     approve(&harness, 1).await;
 

@@ -5,7 +5,7 @@ use crate::{
     cases::{attachments::upload, handling},
     harness::{Harness, assert_has, hidden_field},
 };
-use operations::RequestLog;
+use operations::audit::RequestLog;
 use parking_lot::Mutex;
 use registry::{Command, auth::TotpSecret, cases, contact::ContactReveal};
 use security_log::{Client, Interface};

@@ -85,7 +85,7 @@ async fn request_and_approve(harness: &Harness, command: Command) {
     let name = command.name();
     let author = harness.user("administrator").actor("agreed");
     assert_eq!(harness.run(&author, command.clone()), Outcome::Refused(Refusal::ApprovalRequired), "{name}");
-    harness.run_ok(&author, operations::approval_request(command.clone()));
+    harness.run_ok(&author, operations::auth::approval_request(command.clone()));
     assert_eq!(approve(harness, &[]).await, Ok(()), "{name}");
 }
 
@@ -269,9 +269,10 @@ async fn a_new_recovery_key_needs_approval_and_no_rotation_overtakes_it() {
     let key = registry::crypto::recovery_key::RecoveryKey([9; 32]);
     let set = Command::RecoveryKeySet(registry::crypto::recovery_key::RecoveryKeySet::first(key));
     let actor = administrator.actor("stolen");
-    harness.run_ok(&actor, operations::approval_request(set));
+    harness.run_ok(&actor, operations::auth::approval_request(set));
 
-    let refused = operations::dispatch(context(), "keys/rotate", br#"{"now": true}"#).await.unwrap_err();
+    let refused =
+        operations::dispatch::dispatch(context(), "keys/rotate", br#"{"now": true}"#).await.unwrap_err();
     assert_eq!(refused.reason, "recovery_key_waits");
     let review = harness.get("administrator", "/approvals/1").await;
     crate::harness::assert_has(&review, &["Set the recovery key", &key.to_string()]);

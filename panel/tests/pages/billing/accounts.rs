@@ -168,7 +168,7 @@ async fn a_statement_as_csv_has_more_entries_than_fit_on_a_page() {
 #[ignore = "slow: run with tests/run --all"]
 async fn registrar_never_sees_prices_of_another() {
     let harness = Harness::new();
-    let file = operations::read_policy(
+    let file = operations::tld::read_policy(
         r#"zone = "shop"
         currencies = ["EUR"]
         price = [

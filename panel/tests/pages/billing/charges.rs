@@ -20,7 +20,7 @@ fn balance(harness: &Harness) -> i64 {
 /// A year in `shop` costs 12.00, and nothing renews automatically. Alpha has three domains there.
 pub fn with_shop() -> Harness {
     let harness = Harness::new();
-    let read = operations::read_policy(
+    let read = operations::tld::read_policy(
         r#"zone = "shop"
         at_expiry = "hold"
         auto_renew_grace_days = 0

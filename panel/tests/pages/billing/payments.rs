@@ -361,7 +361,7 @@ async fn an_invoice_is_found_by_its_payment_reference() {
 #[ignore = "slow: run with tests/run --all"]
 async fn prices_show_only_the_one_in_force_after_a_cut() {
     let harness = Harness::new();
-    let file = operations::read_policy(
+    let file = operations::tld::read_policy(
         r#"zone = "shop"
 currencies = ["EUR"]
 price = [
@@ -380,7 +380,7 @@ price = [
 #[ignore = "slow: run with tests/run --all"]
 async fn a_future_price_without_a_predecessor_leaves_nothing_unchanged() {
     let harness = Harness::new();
-    let file = operations::read_policy(
+    let file = operations::tld::read_policy(
         r#"zone = "shop"
 currencies = ["EUR"]
 price = [

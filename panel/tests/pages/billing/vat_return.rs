@@ -48,7 +48,7 @@ async fn staff_export_a_quarter_with_a_payment_on_its_day() {
     assert_has(&harness.get("auditor", "/search?q=VAT&as=list").await, &["href=\"/tax\""]);
     assert_lacks(&harness.get("alpha-owner", "/search?q=VAT&as=list").await, &["href=\"/tax\""]);
     let export = harness.get("auditor", "/tax?period=Q4+2025&as=csv").await;
-    assert_eq!(export.text.lines().next().unwrap(), operations::TAX_COLUMNS.join(","));
+    assert_eq!(export.text.lines().next().unwrap(), operations::reports::TAX_COLUMNS.join(","));
     assert_has(
         &export,
         &[",1234.50,259.25,,EUR,1234.50,259.25", "2026-000003,advance_invoice,2025-12-30,2026-01-01,"],
@@ -143,7 +143,7 @@ async fn closing_and_opening_an_account_warn_of_the_other_currency() {
         )
     });
     let file = format!("zone = 'aa'\ncurrencies = ['EUR', 'USD']\nprice = [{}]", prices.join(", "));
-    let policy = operations::read_policy(&file).policy;
+    let policy = operations::tld::read_policy(&file).policy;
     let create = registry::tld::TldCreate { name: "aa".into(), roid_suffix: "AA".into(), policy };
     harness.operate(Command::TldCreate(Box::new(create)));
     open_dollars(&harness);

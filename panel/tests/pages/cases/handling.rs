@@ -1,7 +1,7 @@
 //! The abuse form, what registrars see of a case, and a registry lock from its request to its confirmation.
 
 use crate::harness::{Harness, TestResponse, assert_has, assert_lacks, hidden_field, user_with_role};
-use operations::{Context, Query, ShowApproval};
+use operations::{Context, Query, auth::ShowApproval};
 use registry::{
     Actor, Command, DomainName,
     auth::Role,
@@ -182,7 +182,7 @@ async fn the_approver_is_warned_if_a_lock_is_newer_than_the_request_to_end_it() 
     lock().await;
     assert_has(&harness.get("support", "/domains/alpha-name.test?tab=history").await, &["Lock contact ·"]);
     let author = harness.user("administrator").actor("a thief's lock");
-    harness.run_ok(&author, operations::approval_request(act(LockAction::End)));
+    harness.run_ok(&author, operations::auth::approval_request(act(LockAction::End)));
     assert_eq!(warnings().await, [false; 2]);
 
     harness.run_ok(&Actor::operator("test").with_reason("it is urgent"), act(LockAction::End));

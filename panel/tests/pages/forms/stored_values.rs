@@ -1,7 +1,10 @@
 //! A contact with values that an earlier version accepted stays as it is, can be edited, and stops no deposit.
 
 use crate::harness::{Harness, REPOSITORY, confirm, contact_data, domain, empty_authinfo};
-use operations::{DepositScope, DepositServices, DoctorFinding, FindingStatus};
+use operations::{
+    doctor::{DoctorFinding, FindingStatus},
+    migration::{DepositScope, DepositServices},
+};
 use registry::{
     Command, DomainName,
     contact::{self, ContactCreate, ContactData, Phone, PreparedContact},
@@ -31,7 +34,7 @@ fn add_old_contact(harness: &Harness) -> ContactData {
 }
 
 async fn finding(harness: &Harness, is_requested: bool) -> DoctorFinding {
-    let report = operations::run_doctor(&harness.services, is_requested).await.unwrap();
+    let report = operations::doctor::run_doctor(&harness.services, is_requested).await.unwrap();
     report.findings.into_iter().find(|finding| finding.id == "values").unwrap()
 }
 
@@ -68,14 +71,14 @@ async fn stored_values_beyond_the_limits_are_kept_listed_and_deposited() {
     let (_, stored) = harness.contact("old");
     assert_eq!(contact::open(&harness.keys, REPOSITORY, "old", &stored.sealed).unwrap(), data);
 
-    let list = operations::invalid_values(&harness.view(), &harness.keys, REPOSITORY).unwrap();
+    let list = operations::integrity::invalid_values(&harness.view(), &harness.keys, REPOSITORY).unwrap();
     assert!(list.total == 4 && list.values.iter().all(|value| value.name == "old"), "{list:?}");
 
     // A deposit has only the contacts that its TLD uses.
     harness.operate(domain("old.test", "alpha", Some("old".into())));
     let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("deposit-{}.xml", process::id()));
     let tld = DomainName::parse("test").unwrap();
-    let header = operations::deposit_header(
+    let header = operations::migration::deposit_header(
         &harness.view(),
         &tld,
         "1".into(),
@@ -84,7 +87,7 @@ async fn stored_values_beyond_the_limits_are_kept_listed_and_deposited() {
         &DepositServices::default(),
     )
     .unwrap();
-    operations::write_deposit(
+    operations::migration::write_deposit(
         &harness.view(),
         &header,
         DepositScope::Full,

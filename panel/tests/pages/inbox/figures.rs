@@ -41,7 +41,7 @@ async fn half_of_the_names_are_deleted_early_and_one_charge_is_partly_refunded()
     let harness = Harness::empty();
     let staff = Actor::operator("test").with_reason("agreed");
     harness.set_seller();
-    harness.create_tld("aa", operations::read_policy(POLICY).policy);
+    harness.create_tld("aa", operations::tld::read_policy(POLICY).policy);
     harness.add_registrar("alpha");
     let create = |n: u8| harness.operate(Harness::create_domain(&format!("name{n}.aa"), "alpha"));
     let delete = |n: u8| {

@@ -1,7 +1,7 @@
 //! The findings of `doctor` in the inbox and on their own page.
 
 use crate::harness::{Harness, assert_has, confirm, user_with_role};
-use operations::{FindingStatus, text};
+use operations::{doctor::FindingStatus, text};
 use panel::server::percent_encode;
 use registry::{auth::Role, tld::Policy};
 

@@ -18,7 +18,7 @@ async fn with_token() -> Harness {
     let leaver = harness.user("leaver").actor("");
     let create =
         ApiTokenCreate { registrar: "alpha".into(), name: "storefront".into(), ..Default::default() };
-    harness.run_ok(&leaver, operations::approval_request(Command::ApiTokenCreate(Box::new(create))));
+    harness.run_ok(&leaver, operations::auth::approval_request(Command::ApiTokenCreate(Box::new(create))));
     confirm(&harness, STAFF, &harness.post(STAFF, "/approvals/1", &[("say", "grant")]).await).await;
     harness
 }

@@ -1,7 +1,10 @@
 //! Write budgets and the registrars' load, on pages and in `doctor`.
 
 use crate::harness::{Harness, assert_has, assert_lacks, confirm};
-use operations::{ClusterLoad, FindingStatus, RegistrarLoad};
+use operations::{
+    doctor::FindingStatus,
+    node_control::{ClusterLoad, RegistrarLoad},
+};
 use registry::registrar::{LoadCounts, WriteBudget};
 
 /// alpha loops, and beta has only touched its limit.
@@ -77,7 +80,7 @@ async fn staff_set_the_default_and_only_a_chosen_burst_stays() {
 #[ignore = "slow: run with tests/run --all"]
 async fn doctor_names_who_stays_at_its_limit() {
     let harness = busy_registry();
-    let report = operations::run_doctor(&harness.services, false).await.unwrap();
+    let report = operations::doctor::run_doctor(&harness.services, false).await.unwrap();
     let found = report.findings.iter().filter(|finding| finding.check == "write-budget");
     assert_eq!(
         Vec::from_iter(found.map(|finding| (finding.id.as_str(), finding.status))),

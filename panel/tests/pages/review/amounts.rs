@@ -43,7 +43,7 @@ fn create_tld(harness: &Harness, seed: u64, random: &mut Rng) {
         price(),
         price()
     );
-    let read = operations::read_policy(&file);
+    let read = operations::tld::read_policy(&file);
     assert!(read.diagnostics.is_empty(), "{:?}", read.diagnostics);
     harness.create_tld("shop", read.policy);
     let premium = SetPremiumClass { tld: "shop".into(), label: "n0".into(), class: Some("gold".into()) };
@@ -231,7 +231,7 @@ async fn a_repeated_credit_or_debit_gets_a_warning() {
         invoice: None,
     };
     let page_of = async |author: &str, command| {
-        harness.run_ok(&harness.user(author).actor("agreed"), operations::approval_request(command));
+        harness.run_ok(&harness.user(author).actor("agreed"), operations::auth::approval_request(command));
         let number = registry::auth::approval::pending(&harness.view(), harness.now()).unwrap()[0].0;
         harness.get("administrator", &format!("/approvals/{number}")).await
     };

@@ -1,7 +1,7 @@
 //! Authors and approvers see both values of each field that changes, and no other field.
 
 use crate::harness::{Harness, TestResponse, add_user, assert_has, assert_lacks, confirm};
-use operations::{ComparedKind, Comparison, EmptyMeaning};
+use operations::comparison::{ComparedKind, Comparison, EmptyMeaning};
 use panel::i18n::CATALOG;
 use registry::{
     Actor, Command,
@@ -73,7 +73,7 @@ async fn the_request_of_a_suspended_author_still_has_its_iban() {
 
 /// Requests approval in the name of `second`, and returns the path of the request.
 fn request(harness: &Harness, command: Command) -> String {
-    harness.run_ok(&harness.user("second").actor("agreed"), operations::approval_request(command));
+    harness.run_ok(&harness.user("second").actor("agreed"), operations::auth::approval_request(command));
     let pending = registry::auth::approval::pending(&harness.view(), harness.now()).unwrap();
     format!("/approvals/{}", pending[0].0)
 }

@@ -17,7 +17,7 @@ price = [{ currency = "EUR", create = "9000.00", renew = "9.50", transfer = "9.5
 #[ignore = "slow: run with tests/run --all"]
 async fn a_reservation_and_missing_funds_show_at_each_step() {
     let harness = Harness::new();
-    harness.create_tld("shop", operations::read_policy(POLICY).policy);
+    harness.create_tld("shop", operations::tld::read_policy(POLICY).policy);
     let review = async |user, names| {
         harness
             .post(user, "/domains/new", &[("names", names), ("sponsor", "alpha"), ("reason", "test")])

@@ -2,8 +2,13 @@
 
 use crate::harness::Harness;
 use operations::{
-    Context, Mutation, Prepared, Query, Secret, SetIcannAccount, SetSeller, ShowSeller, UpdateBranding,
-    UpdateSettings, Workflow, approval_request,
+    Context, Mutation, Query, Workflow,
+    auth::approval_request,
+    billing::{SetSeller, ShowSeller},
+    duties::SetIcannAccount,
+    operation::Prepared,
+    tld::{UpdateBranding, UpdateSettings},
+    values::Secret,
 };
 use registry::{Actor, Command, Outcome, Refusal, Reply, auth::approval::ApprovalGrant};
 

@@ -98,7 +98,7 @@ async fn a_release_of_the_wrong_type_names_the_right_one() {
 #[ignore = "slow: run with tests/run --all"]
 async fn selected_promotions_end_together() {
     let harness = with_shop();
-    let read = operations::read_policy(
+    let read = operations::tld::read_policy(
         "zone = 'shop'\npromotion = [\n\
          { name = 'winter', from = 2025-12-01T00:00:00Z, until = 2026-06-01T00:00:00Z, percent = 25 },\n\
          { name = 'summer', from = 2026-06-01T00:00:00Z, until = 2026-09-01T00:00:00Z, percent = 10 },\n\

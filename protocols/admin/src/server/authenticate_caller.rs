@@ -1,6 +1,6 @@
 //! Finds out which user sends a request, from what the connection proved.
 
-use operations::{ApiError, ApiErrorKind, Principal};
+use operations::{ApiError, Principal, api_error::ApiErrorKind};
 use registry::{
     Timestamp,
     auth::{self, RequestCredential, User},

@@ -12,7 +12,13 @@ use hyper::{
     service::service_fn,
 };
 use net::{Shutdown, http_connection::HttpLimits};
-use operations::{ApiError, ApiErrorKind, Chunks, OperationOutput, ROUTE_PREFIX, dispatch_for, openapi_json};
+use operations::{
+    ApiError,
+    api_error::ApiErrorKind,
+    dispatch::{OperationOutput, ROUTE_PREFIX, dispatch_for},
+    openapi::openapi_json,
+    operation::Chunks,
+};
 use std::{
     convert::Infallible,
     io,

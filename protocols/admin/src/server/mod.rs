@@ -1,5 +1,5 @@
 //! Serves the admin API. `listener` accepts connections, `authenticate_caller` identifies the
-//! caller, and `http` passes requests to [`operations::dispatch`].
+//! caller, and `http` passes requests to [`operations::dispatch::dispatch`].
 
 mod authenticate_caller;
 mod http;
@@ -13,7 +13,7 @@ pub use tls_socket::TlsSocket;
 pub use unix_socket::UnixSocket;
 
 use net::{Service, Shutdown, http_connection::ConnectionMetrics};
-use operations::Services;
+use operations::shared_services::Services;
 use std::sync::Arc;
 use tokio::sync::Semaphore;
 

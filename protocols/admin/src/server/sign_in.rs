@@ -1,7 +1,7 @@
 //! Names the caller of a connection in the security log.
 
 use super::authenticate_caller::Caller;
-use operations::{ApiError, ApiErrorKind, Context, Services};
+use operations::{ApiError, Context, api_error::ApiErrorKind, shared_services::Services};
 use registry::Actor;
 use security_log::{Client, EventKind, Interface};
 use std::{

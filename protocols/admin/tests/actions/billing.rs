@@ -3,10 +3,14 @@
 use crate::support::Node;
 use admin::CallError;
 use operations::{
-    ApplyPolicy, CloseMonth, CreateDomain, CreateToken, ListAccounts, ListInvoices, ListTokens,
-    MovePortfolio, PlanPolicy, PolicyApplied, PolicyPlanned, PostEntries, PostEntry, PostPayment,
-    ReconcileLedger, ReconcileMonth, RemoveToken, RenewDomain, SetAccount, SetBillingProfile, SetSeller,
-    ShowInvoice, ShowReport, ShowStatement, UpdateRegistrar,
+    billing::{
+        CloseMonth, CreateToken, ListAccounts, ListInvoices, ListTokens, PostEntries, PostEntry, PostPayment,
+        ReconcileLedger, ReconcileMonth, RemoveToken, SetAccount, SetBillingProfile, SetSeller, ShowInvoice,
+        ShowReport, ShowStatement,
+    },
+    domain::{CreateDomain, RenewDomain},
+    registrar::{MovePortfolio, UpdateRegistrar},
+    tld::{ApplyPolicy, PlanPolicy, PolicyApplied, PolicyPlanned},
 };
 use serde_json::json;
 use std::collections::BTreeMap;

@@ -3,7 +3,10 @@
 //! A step has a date, a command, the state after it, and what the balances gained or lost.
 
 use crate::support::{KEYS, Node};
-use operations::{ListAccounts, ListTransfers, ReconcileLedger, SetAccount, ShowDomain};
+use operations::{
+    billing::{ListAccounts, ReconcileLedger, SetAccount},
+    domain::{ListTransfers, ShowDomain},
+};
 use registry::{
     Actor, Command, Outcome, SvTrid, Timestamp,
     billing::Money,
@@ -152,13 +155,13 @@ async fn send(node: &Node, name: &str, command: &str) {
     run(node, sponsor, verb);
 }
 
-async fn show(node: &Node, name: &str) -> Option<operations::DomainView> {
+async fn show(node: &Node, name: &str) -> Option<operations::domain::DomainView> {
     let reply = node.client.call(&ShowDomain { name: name.into() }).await;
     reply.inspect_err(|error| assert!(error.to_string().ends_with("(not_found)"), "{error}")).ok()
 }
 
 /// Sponsor and expiry, statuses, and periods with their ends.
-fn state(domain: operations::DomainView) -> Vec<String> {
+fn state(domain: operations::domain::DomainView) -> Vec<String> {
     let mut parts = vec![format!("{} {}", domain.sponsor, domain.expiry.0.date())];
     parts.extend(domain.statuses.into_iter().filter(|status| status != "inactive"));
     parts.extend(

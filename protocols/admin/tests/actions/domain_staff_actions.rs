@@ -3,8 +3,12 @@
 use crate::support::Node;
 use admin::CallError;
 use operations::{
-    CreateTld, DeleteDomain, DeletePreview, DomainView, MoveDomain, RefundView, RenewDomain, RestoreDomain,
-    SearchJournal, ShowDomain, UpdateDomain,
+    audit::SearchJournal,
+    domain::{
+        DeleteDomain, DeletePreview, DomainView, MoveDomain, RefundView, RenewDomain, RestoreDomain,
+        ShowDomain, UpdateDomain,
+    },
+    tld::CreateTld,
 };
 use registry::{DAY_MS, poll::queue, registrar};
 use serde_json::json;

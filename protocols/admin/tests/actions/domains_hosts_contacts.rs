@@ -3,9 +3,12 @@
 use crate::support::Node;
 use admin::CallError;
 use operations::{
-    ContactLink, ContactType, CountDomains, CreateDomain, CreateHost, CreateTld, DeleteContact, DeleteHost,
-    ListDomains, MovePortfolio, RevealContact, SearchJournal, ShowDomain, ShowHost, UpdateContact,
-    UpdateDomain, UpdateHost,
+    audit::SearchJournal,
+    contact::{DeleteContact, RevealContact, UpdateContact},
+    domain::{ContactLink, ContactType, CountDomains, CreateDomain, ListDomains, ShowDomain, UpdateDomain},
+    host::{CreateHost, DeleteHost, ShowHost, UpdateHost},
+    registrar::MovePortfolio,
+    tld::CreateTld,
 };
 use serde_json::json;
 

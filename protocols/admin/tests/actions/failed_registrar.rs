@@ -2,7 +2,11 @@
 
 use super::policy_files::put;
 use crate::support::Node;
-use operations::{MovePortfolio, RenewDomain, SetAccount, ShowRegistrar, SuspendRegistrar};
+use operations::{
+    billing::SetAccount,
+    domain::RenewDomain,
+    registrar::{MovePortfolio, ShowRegistrar, SuspendRegistrar},
+};
 use registry::DAY_MS;
 use serde_json::json;
 

@@ -3,7 +3,10 @@
 use super::policy_files::{plan, put};
 use crate::support::Node;
 use operations::{
-    BeginImport, DateTime, PauseTld, ReleaseLabels, RemoveDestination, ReserveLabels, SetIcannAccount,
+    duties::{RemoveDestination, SetIcannAccount},
+    migration::BeginImport,
+    tld::{PauseTld, ReleaseLabels, ReserveLabels},
+    values::DateTime,
 };
 use serde_json::json;
 
@@ -34,7 +37,7 @@ async fn a_pause_includes_them_by_default() {
     let until = DateTime(node.now().plus_days(5));
     node.request::<PauseTld>(json!({ "name": "xx", "until": until, "reason": "flood" })).await;
     for (name, is_paused) in [("xx", true), ("co.xx", true), ("axx", false)] {
-        let shown = node.client.call(&operations::ShowTld { name: name.into() }).await.unwrap();
+        let shown = node.client.call(&operations::tld::ShowTld { name: name.into() }).await.unwrap();
         assert_eq!(shown.paused_until.is_some(), is_paused, "{name}");
     }
 }

@@ -3,8 +3,14 @@
 use crate::support::Node;
 use admin::CallError;
 use operations::{
-    AddProvider, ApplyPolicy, ContactModel, CreateTld, DateTime, DiffPolicy, ExportPolicy,
-    ListPolicyVersions, PlanPolicy, PolicyApplied, PolicyPlan, PolicyPlanned, SearchJournal, SetAccount,
+    audit::SearchJournal,
+    billing::SetAccount,
+    tld::{
+        ApplyPolicy, ContactModel, CreateTld, DiffPolicy, ExportPolicy, ListPolicyVersions, PlanPolicy,
+        PolicyApplied, PolicyPlan, PolicyPlanned,
+    },
+    values::DateTime,
+    zone::AddProvider,
 };
 use registry::{DAY_MS, domain::check::availability, view::ViewCache};
 use std::collections::BTreeMap;

@@ -8,8 +8,15 @@ use config::{ClusterFile, NodeBundle, PendingUserCertificate, TlsCredentials, in
 use fake_node::{FakeNode, secret_of};
 use net::ShutdownTrigger;
 use operations::{
-    BackupStatus, BackupView, ClusterMembership, ClusterStatus, CreateDomain, CreateRegistrar, DateTime,
-    DrillReport, MemberStatus, Milestone, Operation, SecondaryView, Services,
+    Operation,
+    cluster::{
+        BackupStatus, BackupView, ClusterMembership, ClusterStatus, DrillReport, MemberStatus, Milestone,
+    },
+    domain::CreateDomain,
+    registrar::CreateRegistrar,
+    shared_services::Services,
+    values::DateTime,
+    zone::SecondaryView,
 };
 use registry::{
     Actor, Command, Outcome, Standalone, SvTrid, SvTridGenerator, Timestamp,

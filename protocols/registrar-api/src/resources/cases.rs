@@ -98,7 +98,7 @@ async fn list(call: Arc<Call>, _: Empty) -> Answer<Page<Case>> {
     let numbers = cases::of_registrar(&view, call.registrar, call.cursor()?);
     let page = paginate(numbers, call.limit, |number| {
         let case = cases::by_number(&view, *number)?
-            .and_then(|case| operations::visible_case(case, Some(call.registrar)));
+            .and_then(|case| operations::cases::visible_case(case, Some(call.registrar)));
         Ok(case.map(|case| Case::new(*number, &case)))
     })?;
     call.page(page.items, page.next)

@@ -6,7 +6,7 @@ use crate::{
     route::{Answer, Route, Success},
     values::Time,
 };
-use operations::EventPayload;
+use operations::webhook::EventPayload;
 use registry::{DAY_MS, auth::Permission::DomainRead, engine::event::EventKey, webhook::event};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

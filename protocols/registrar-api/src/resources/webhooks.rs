@@ -8,7 +8,7 @@ use crate::{
     route::{Answer, Empty, Route, Success},
     values::{Receipt, Time},
 };
-use operations::{ApiError, ApiErrorKind, EventPayload};
+use operations::{ApiError, api_error::ApiErrorKind, webhook::EventPayload};
 use registry::{
     Command, Reply,
     auth::Permission::{DomainRead, RegistrarAccess},

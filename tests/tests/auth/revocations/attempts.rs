@@ -4,7 +4,7 @@
 use super::{node::HttpResponse, setup::*};
 use crate::{fixture::*, http_api::in_process::frame};
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
-use operations::{ApiError, ApiErrorKind, Context, Prepared, Principal};
+use operations::{ApiError, Context, Principal, api_error::ApiErrorKind, operation::Prepared};
 use registry::{
     Actor, Command, Outcome, Timestamp,
     auth::{

@@ -5,7 +5,10 @@ use super::{
     setup::{Scenario, edit_user},
 };
 use axum::body::to_bytes;
-use operations::{Context, OperationOutput, dispatch};
+use operations::{
+    Context,
+    dispatch::{OperationOutput, dispatch},
+};
 use registry::{
     Command,
     auth::{RequestCredential, Role, UserSuspend},

@@ -8,7 +8,7 @@ use axum::{
 use epp::{EppService, frame::FrameStream};
 use fake_node::FakeNode;
 use net::{Fingerprint, Peer, ShutdownTrigger, TlsInfo};
-use operations::Services;
+use operations::shared_services::Services;
 use panel::{PanelContext, PanelMemory, server::PeerAddress};
 use parking_lot::Mutex;
 use registrar_api::{PREFIX, RegistrarApi};

@@ -13,7 +13,7 @@ use axum::{
 };
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
 use fake_node::FakeNode;
-use operations::Services;
+use operations::shared_services::Services;
 use panel::{
     PanelContext, PanelMemory,
     routes::{self, Method, RouteAccess},

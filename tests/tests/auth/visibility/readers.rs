@@ -6,7 +6,7 @@ use super::{
     scenario::{CONTACTS, DOMAINS, HOSTS, REGISTRARS, Scenario},
 };
 use crate::http_api::in_process::frame;
-use operations::EventPayload;
+use operations::webhook::EventPayload;
 use registry::{
     engine::event::Event,
     mail::{MailNotice, MailRecipient},

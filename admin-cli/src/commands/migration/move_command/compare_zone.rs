@@ -7,7 +7,7 @@ use super::{
 };
 use crate::output::result::{CliError, CommandOutput};
 use domain::base::iana::Rtype;
-use operations::ExportZone;
+use operations::zone::ExportZone;
 use registry::import::ImportStep;
 use serde::Serialize;
 use std::{collections::HashSet, path::Path};

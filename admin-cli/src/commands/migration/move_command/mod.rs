@@ -12,7 +12,7 @@ use crate::{
     target_node::TargetNode,
 };
 use clap::{Args, Subcommand, builder::PossibleValuesParser};
-use operations::{ImportStepResult, RecordImportStep};
+use operations::migration::{ImportStepResult, RecordImportStep};
 use registry::import::ImportStep;
 use std::path::PathBuf;
 use steps::Move;

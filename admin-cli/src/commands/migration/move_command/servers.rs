@@ -8,7 +8,7 @@ use crate::{
         result::{CliError, CommandOutput},
     },
 };
-use operations::{CheckZones, DecideZone, ListZones, PublicationDecision, ZoneState, ZoneView};
+use operations::zone::{CheckZones, DecideZone, ListZones, PublicationDecision, ZoneState, ZoneView};
 use registry::{DomainName, import::ImportStep, zone::soa_serial::is_later};
 use serde_json::json;
 use std::{

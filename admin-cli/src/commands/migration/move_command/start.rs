@@ -11,7 +11,11 @@ use crate::{
 };
 use admin::Client;
 use clap::Args;
-use operations::{BeginImport, CreateTld, ImportView, ListImports, ListZones, read_policy};
+use operations::{
+    migration::{BeginImport, ImportView, ListImports},
+    tld::{CreateTld, read_policy},
+    zone::ListZones,
+};
 use registry::DomainName;
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, path::PathBuf};

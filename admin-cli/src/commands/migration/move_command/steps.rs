@@ -14,7 +14,7 @@ use crate::{
 };
 use admin::Client;
 use config::command_hint;
-use operations::{FinishImport, ImportStepResult, ImportStepView, ImportView, ListImports};
+use operations::migration::{FinishImport, ImportStepResult, ImportStepView, ImportView, ListImports};
 use registry::import::ImportStep;
 use serde::Serialize;
 use serde_json::Value;

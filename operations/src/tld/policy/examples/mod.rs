@@ -1,7 +1,7 @@
 //! Example policies that a new TLD can start from.
 
 use super::read_policy;
-use crate::ParseFieldError;
+use crate::api_error::ParseFieldError;
 use registry::tld::Policy;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

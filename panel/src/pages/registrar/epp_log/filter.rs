@@ -3,7 +3,10 @@
 use super::exact_time;
 use crate::{list_query::ListQuery, page_error::PageError, request_context::RequestContext};
 use command_log::CommandSearch;
-use operations::{DateTime, SearchEppLog, parse_time};
+use operations::{
+    audit::SearchEppLog,
+    values::{DateTime, parse_time},
+};
 use registry::registrar;
 
 pub struct Filter {

@@ -148,7 +148,7 @@ fn gap_text(ctx: &RequestContext, gap: &Gap) -> String {
 
 /// The clID of a command's registrar; empty for a login with an unknown one.
 fn handle_of(ctx: &RequestContext, record: &CommandRecord) -> String {
-    operations::sender_clid(&ctx.view, record).unwrap_or_default()
+    operations::audit::sender_clid(&ctx.view, record).unwrap_or_default()
 }
 
 fn table(

@@ -12,7 +12,10 @@ use crate::{
     review::preview,
     stored_texts,
 };
-use operations::{ApplyDraft, FileDiagnostic, Mutation, ReplacePolicy, SaveDraft};
+use operations::{
+    Mutation,
+    tld::{ApplyDraft, FileDiagnostic, ReplacePolicy, SaveDraft},
+};
 use registry::{
     DomainName, Outcome, Reply as RegistryReply,
     tld::{self, DraftKey, KEYS, Policy, PolicyDraft, PolicyError},
@@ -63,7 +66,7 @@ fn read_overrides(
     for (key, value) in policy.pairs() {
         file.push_str(&format!("{key} = {}\n", overrides(key).unwrap_or(value)));
     }
-    let mut read = operations::read_policy(&file);
+    let mut read = operations::tld::read_policy(&file);
     read.policy.keep_table_versions(policy);
 
     let error = |diagnostic: &FileDiagnostic| DraftError {

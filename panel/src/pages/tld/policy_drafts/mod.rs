@@ -34,7 +34,11 @@ use crate::{
     },
 };
 use editor::{DraftTld, conflicting_value, value_of};
-use operations::{ApplyDraft, CommandDetails, DiscardDraft, Mutation};
+use operations::{
+    Mutation,
+    dry_run::CommandDetails,
+    tld::{ApplyDraft, DiscardDraft},
+};
 use registry::{
     Command, DomainName,
     auth::{Permission, approval},

@@ -4,15 +4,16 @@ use std::fmt::Display;
 use translations::{Arg, Catalog};
 
 /// The operator's files never change this catalog, because staff accept a finding by the hash of its English.
-static ENGLISH: Catalog = Catalog::new("doctor", &[("en", include_str!("../lang/en/doctor-findings.ftl"))]);
+static ENGLISH: Catalog =
+    Catalog::new("doctor", &[("en", include_str!("../../lang/en/doctor-findings.ftl"))]);
 
 /// The template `doctor-text-ID` with its variables, as in `text!("node-not-answer-at", id, address = raft)`.
 #[macro_export]
 macro_rules! text {
-    (@value $name:ident) => { $crate::TextValue::to_text(&$name) };
-    (@value $name:ident $value:expr) => { $crate::TextValue::to_text(&$value) };
+    (@value $name:ident) => { $crate::doctor::TextValue::to_text(&$name) };
+    (@value $name:ident $value:expr) => { $crate::doctor::TextValue::to_text(&$value) };
     ($id:literal $(, $name:ident $(= $value:expr)?)* $(,)?) => {
-        $crate::FindingText::Template {
+        $crate::doctor::FindingText::Template {
             id: $id,
             values: vec![$((stringify!($name), $crate::text!(@value $name $($value)?))),*],
         }
