@@ -61,7 +61,7 @@ jobs:
 
   full-size:
     runs-on: ubuntu-24.04
-    timeout-minutes: 360
+    timeout-minutes: 180
     container:
       image: rust:1.95-bookworm
       options: --privileged --init

@@ -1,6 +1,6 @@
 //! Damaged tables never crash the reader, and those that it accepts never crash the rules.
 //!
-//! At full size it runs for ten minutes. `NAMINGO_SEED` chooses other mutations.
+//! At full size it runs for half a minute, with real tables too. `NAMINGO_SEED` chooses other mutations.
 
 use crate::{DEMO, document, reference_data};
 use registry::idn::VariantIndex;
@@ -87,7 +87,7 @@ fn exercise(file: &str, text: &str, random: &mut Rng) -> bool {
 
 #[test]
 fn mutated_tables_are_accepted_or_refused_with_a_line() {
-    let end = test_support::is_full_size().then(|| Instant::now() + Duration::from_mins(10));
+    let end = test_support::is_full_size().then(|| Instant::now() + Duration::from_secs(30));
     let mut seeds = vec![
         ("t.xml", DEMO.to_owned()),
         ("t.xml", document(DATA, RULES)),

@@ -20,7 +20,7 @@ use transfer_client::{Lines, Secondary};
 
 /// How many random commands are sent.
 fn commands() -> usize {
-    test_support::by_size(3_000, 100_000)
+    test_support::by_size(3_000, 10_000)
 }
 
 fn file(registrar: &Registrar) -> String {

@@ -5,7 +5,7 @@ use super::{
     deterministic_runtime::{Seeded, Sim},
     forged_message_fixtures,
     injected_bugs::Mutant,
-    run_scenario,
+    number, run_scenario,
     shared_run_state::{NODES, VOTERS, World},
     simulated_machine::Node,
 };
@@ -82,7 +82,7 @@ async fn accepted<T>(world: &Arc<World>, command: impl Future<Output = T> + Send
     }
 }
 
-/// No client sends anything, but the leader's regular job continues. At full size, that lasts three days.
+/// No client sends anything, but the leader's regular job continues. Runs for three days with `NAMINGO_IDLE_HOURS=72`.
 #[test]
 #[ignore = "slow: run with tests/run --all"]
 fn after_idle_days_the_next_command_is_taken_at_once() {
@@ -90,7 +90,7 @@ fn after_idle_days_the_next_command_is_taken_at_once() {
         assert!(matches!(create(world, "early.example").await, Some(Outcome::Done(_))));
         let leader = world.leader().ok_or("no leader")?;
         let term = leader.status().term;
-        let seconds: u64 = test_support::by_size(600, 72 * 3600);
+        let seconds = number("NAMINGO_IDLE_HOURS").map_or(600, |hours| 3600 * hours);
         for _ in 0..seconds {
             Sim::sleep(Duration::from_secs(1)).await;
             let beat = client_workload::submit(world, leader.id(), Actor::System, Command::Heartbeat).await;

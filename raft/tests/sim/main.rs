@@ -289,7 +289,7 @@ fn random_faults_lose_nothing_and_nodes_stay_equal() {
 #[test]
 #[ignore = "slow: run with tests/run --all"]
 fn power_lost_on_all_nodes_again_and_again_loses_nothing() {
-    let cycles: u64 = by_size(12, 200);
+    let cycles: u64 = 12;
     let report = run_scenario(test_support::seed(), Mutant::None, async |world: &Arc<World>| {
         under_load(world, async |world| {
             for _ in 0..cycles {

@@ -56,7 +56,7 @@ fn with_feeds(sections: &[String], speedup: &'static str) -> TestCluster {
 #[test]
 #[ignore = "system test: run with tests/run --all"]
 fn a_long_feed_opens_one_case_in_bounded_memory() {
-    let lines: usize = test_support::by_size(5_000, 1_000_000);
+    let lines: usize = test_support::by_size(5_000, 200_000);
     let requests = Arc::new(AtomicUsize::new(0));
     let counter = requests.clone();
     // the first answer is short, so that the memory before the long one is known

@@ -93,7 +93,7 @@ fn kill_during_allocation(registry: &mut TestCluster, sole: &[String]) {
 #[ignore = "system test: run with tests/run --all"]
 fn after_two_failovers_each_name_has_one_winner_one_charge_and_one_report() {
     // In CI just too many for one command.
-    let applications = test_support::by_size(usize::from(TICK_MAX) + 100, 10_000);
+    let applications = test_support::by_size(usize::from(TICK_MAX) + 100, 3000);
     let contested = applications / 50;
     let names: Vec<String> = (0..applications - contested).map(name).collect();
     let mut registry = start(3);

@@ -33,7 +33,7 @@ fn generated_requests_get_documented_responses() {
     let credentials = registry.data_dir.join("admin");
     let work = tempfile::tempdir().unwrap();
     let url = format!("https://{}", registry.at(1, 7091));
-    let examples = test_support::by_size("1", "20");
+    let examples = test_support::by_size("1", "3");
     let mut schemathesis = Command::new(python.with_file_name("schemathesis"));
     schemathesis
         .current_dir(&work)

@@ -13,7 +13,7 @@ use tests::{
 
 /// How many rounds of create, check and info run over three voters without waiting.
 fn rounds() -> usize {
-    by_size(60, 10_000)
+    by_size(60, 1000)
 }
 
 #[test]

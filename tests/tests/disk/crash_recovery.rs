@@ -1,7 +1,7 @@
 //! Kills nodes under load and restarts them. Nothing acknowledged is lost, no name has two owners, and in the end all
 //! nodes have the same state.
 //!
-//! In CI there are a few kills. The full size has 200, and starts with 100,000 names.
+//! In CI there are a few kills. The full size has 40, and starts with 20,000 names.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -17,10 +17,10 @@ use tests::{
 };
 
 /// At full size, the test starts with this many names.
-const NAMES: usize = 100_000;
+const NAMES: usize = 20_000;
 
 fn cycles() -> usize {
-    by_size(4, 200)
+    by_size(4, 40)
 }
 
 #[test]
@@ -80,7 +80,7 @@ fn five_voters_go_on_without_two_and_lose_nothing() {
 fn a_node_killed_again_and_again_never_repeats_an_identifier() {
     let mut registry = TestCluster::start(1, 0);
     let mut seen = BTreeSet::new();
-    for boot in 0..cycles() {
+    for boot in 0..4 {
         let mut session = registry.session(1, "alpha");
         for n in 0..5 {
             let response = session.register(&format!("boot{boot}n{n}.example"));

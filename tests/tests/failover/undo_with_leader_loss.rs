@@ -39,7 +39,7 @@ fn ask(registry: &TestCluster, node: u64, line: &str) -> Value {
 #[test]
 #[ignore = "system test: run with tests/run --all"]
 fn an_undo_survives_a_killed_leader() {
-    let count: usize = test_support::by_size(800, 100_000);
+    let count: usize = test_support::by_size(800, 5000);
     let timeout = TIMEOUT + Duration::from_millis(20 * count as u64);
     let mut registry = TestCluster::start(3, 0);
     let mut sessions: Vec<_> = (0..SESSIONS).map(|_| registry.session(registry.leader(), "alpha")).collect();

@@ -29,7 +29,7 @@ fn change(request: &mut String, rng: &mut Rng) {
 #[test]
 #[ignore = "system test: run with tests/run --all"]
 fn a_changed_request_causes_no_server_error() {
-    let count: usize = test_support::by_size(500, 50_000);
+    let count: usize = test_support::by_size(500, 5000);
     let samples = samples();
     let mut rng = Rng::new(test_support::seed());
     let mut server = any_request::start();

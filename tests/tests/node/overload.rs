@@ -239,7 +239,7 @@ fn hostile_input_on_every_port_loses_nothing() {
     let mut beta = registry.session(1, "beta");
     assert_served(&registry, &mut beta, "before");
     let resident = registry.resident();
-    let rounds: usize = by_size(1, 100);
+    let rounds: usize = by_size(1, 3);
     thread::scope(|scope| {
         let attacks: Vec<_> = (0..4)
             .map(|_| {

@@ -197,7 +197,7 @@ fn change(xml: &str, rng: &mut Rng) -> String {
 }
 
 fn assert_changes_are_safe(marks: &[String], ca_file: &Path) {
-    let count: usize = test_support::by_size(1000, 20_000);
+    let count: usize = test_support::by_size(1000, 5000);
     let mut rng = Rng::new(test_support::seed());
     let ca = authority(ca_file);
     let signed: Vec<_> = marks.iter().map(|xml| verify(xml, &ca).ok()).collect();

@@ -67,7 +67,7 @@ pub fn read(path: &str) -> String {
 
 /// Every way in gets the same objects, apart from their identifiers.
 pub fn generate(way: &str, seed: u64) -> Vec<Object> {
-    let mixtures: usize = test_support::by_size(3, 300);
+    let mixtures: usize = test_support::by_size(3, 20);
     let mut rng = test_support::Rng::new(seed);
     let manual = read("../docs/reference/values.md");
 

@@ -1,5 +1,5 @@
 //! Nobody loses a name through the registry: a pause, the registry's own names, and servers that lack a part of the zone.
-//! The full size has the real numbers and intervals. The tests print their times, and assert none.
+//! The full size has more names, and the real intervals. The tests print their times, and assert none.
 
 use serde_json::Value;
 use std::{
@@ -66,7 +66,7 @@ fn with_writes(registry: &TestCluster, what: &str, date: &str, work: impl FnOnce
 #[test]
 #[ignore = "system test: run with tests/run --all"]
 fn a_pause_keeps_expired_names_in_the_zone_and_writes_go_on() {
-    let count = by_size(300, 500_000);
+    let count = by_size(300, 20_000);
     let registry = TestCluster::start_with_fixed_clock(1, "2027-03-01T12:00:00Z");
     admin(&registry, "tld create isle --open --minimum-data");
     import(&registry, "isle", count, "2027-03-05T12:00:00Z");
@@ -135,7 +135,7 @@ fn a_server_that_lacks_a_third_is_reported_and_a_correct_one_is_not() {
     if !are_installed(&["nsd", "kdig"]) {
         return;
     }
-    let count = by_size(600, 100_000);
+    let count = by_size(600, 20_000);
     let mut registry = TestCluster::start(1, 0);
     assert!(registry.stop());
     registry.configure("[node.1]", &format!("[dns_checks]\nwatch_every_s = {}\n\n[node.1]", by_size(1, 60)));

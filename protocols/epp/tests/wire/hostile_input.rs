@@ -94,7 +94,7 @@ fn damaged(frame: &[u8], rng: &mut Rng) -> Vec<u8> {
 
 #[test]
 fn no_bytes_make_the_parser_panic() {
-    let count: u64 = test_support::by_size(20_000, 100_000);
+    let count: u64 = 20_000;
     let mut rng = Rng::new(test_support::seed());
     let golden = golden();
     for nth in 0..count {

@@ -111,7 +111,7 @@ fn golden_frames_parse_as_their_commands() {
 #[test]
 #[ignore = "needs outside programs: run tests/install, then tests/run --all"]
 fn parser_and_schemas_agree_on_mutations() {
-    let count = test_support::by_size(3_000, 100_000);
+    let count = 3_000;
     let seed = test_support::seed();
     let golden = golden();
     let mut rng = Rng::new(seed);

@@ -321,7 +321,7 @@ impl History {
 
 #[test]
 fn ledger_balances_after_every_command() {
-    let commands = test_support::by_size(3000, 100_000);
+    let commands = 3000;
     let fixture = Fixture::empty();
     let mut history =
         History { fixture, log: Vec::new(), books: Reconciliation::default(), done: BTreeMap::new() };

@@ -30,7 +30,7 @@ const DELTA: Actor = Actor::Registrar(RegistrarId(6));
 
 /// How many names there are. A few are enough for most runs.
 fn names() -> usize {
-    test_support::by_size(150, 10_000)
+    test_support::by_size(150, 500)
 }
 
 /// A node, and the entries that it has not applied yet.

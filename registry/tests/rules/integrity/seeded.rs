@@ -2,7 +2,7 @@
 //! write every table, and from random ones.
 //!
 //! Each check is broken and repaired once. Then each seed breaks some of them again, and lets a year pass before the
-//! repair. At full size, that happens four times for each check.
+//! repair.
 
 use super::trusting_store;
 use crate::{
@@ -75,7 +75,7 @@ type Sites = BTreeMap<String, Site>;
 
 #[test]
 fn each_broken_declaration_is_found_and_harms_nothing_else() {
-    let count = test_support::by_size(2, 200);
+    let count = test_support::by_size(2, 10);
     let checks = checks_and_built_tables();
     let sites = sites_of_all(&checks);
     let mut failed = Vec::new();

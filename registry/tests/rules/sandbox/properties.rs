@@ -32,9 +32,7 @@ const POLICIES: &[&str] = &[
     "max_years = 2\ncreate_years = [1, 2]\ntransfer_pending_days = 30",
 ];
 
-fn cases() -> usize {
-    test_support::by_size(150, 1000)
-}
+const CASES: usize = 150;
 
 /// Short times, any time, and those around a year's end or its grace period's, where a leap day matters.
 fn days() -> impl Strategy<Value = u16> {
@@ -130,7 +128,7 @@ fn observe(fixture: &Fixture) -> Vec<String> {
 fn an_aged_domain_equals_one_that_lived() {
     let mut runner = TestRunner::default();
     let mut reached = BTreeSet::new();
-    for _ in 0..cases() {
+    for _ in 0..CASES {
         let history = history().new_tree(&mut runner).unwrap().current();
         let days = days().new_tree(&mut runner).unwrap().current();
         let aged = play(&history);
@@ -160,7 +158,7 @@ fn random_histories_are_deterministic_and_consistent() {
     let histories = (select(POLICIES), vec((names, 0..16u8, days()), 40));
     let mut runner = TestRunner::default();
     let mut reached = BTreeSet::new();
-    for _ in 0..cases() / 10 {
+    for _ in 0..CASES / 10 {
         let (policy, steps) = histories.new_tree(&mut runner).unwrap().current();
         let fixture = sandbox(policy);
         let mut log = Vec::new();

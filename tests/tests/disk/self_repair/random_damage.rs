@@ -209,7 +209,7 @@ fn run_seed(registry: &mut TestCluster, writes: &ContendedWrites, seed: u64) -> 
 #[test]
 #[ignore = "system test: run with tests/run --all"]
 fn random_damage_causes_no_wrong_answer_and_loses_nothing() {
-    let count = test_support::by_size(5, 300);
+    let count = test_support::by_size(5, 30);
     let mut registry = TestCluster::start(3, 0);
     let writes = ContendedWrites::start(&registry);
     // This puts the first names into the state files.

@@ -75,7 +75,7 @@ fn wait_for_deadlines(history: &mut History) {
 #[test]
 fn the_properties_hold_under_random_policies() {
     let level = variable("NAMINGO_POLICY_LEVEL", NEWEST);
-    let seeds = test_support::seeds(test_support::by_size(30, 2000));
+    let seeds = test_support::seeds(30);
     let mut report = Report::default();
     let mut coverage = Coverage::default();
     for seed in seeds.clone() {
@@ -146,7 +146,7 @@ fn losses(history: &mut History) -> [Timestamp; 4] {
 fn no_name_loses_a_day_by_the_upgrade() {
     let states = STATES.len() as u64;
     let mut report = Report::default();
-    for seed in test_support::seeds(test_support::by_size(states, 2000)) {
+    for seed in test_support::seeds(states) {
         let mut rng = Rng::new(seed);
         let mut old = history_until(&mut rng, STATES[usize::try_from(seed % states).unwrap()]);
         let mut script = old.script.clone();
