@@ -65,9 +65,10 @@ pub(super) async fn run(jobs: Jobs, url_file: PathBuf, has_mail_server: bool) {
 async fn send(jobs: &Jobs, url_file: &Path, has_mail_server: bool) -> Result<(), HeartbeatError> {
     // A leader that is cut off may still think that it leads. This needs a majority.
     let view = jobs.cluster.view(Freshness::Linearizable).await.map_err(JobError::from)?;
-    if has_mail_server && outbox::load_cursor(&view).map_err(JobError::from)?.server_error.is_some() {
+    if has_mail_server && outbox::server_closed_since(&view).map_err(JobError::from)?.is_some() {
         return Err(HeartbeatError::MailStuck);
     }
+    // This covers a server that breaks every session.
     if has_mail_server && urgent::is_any_refused(&view).map_err(JobError::from)? {
         return Err(HeartbeatError::MailRefused);
     }

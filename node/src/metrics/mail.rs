@@ -37,6 +37,7 @@ impl Collector for MailCollector {
         let mut backlog = self.backlog.lock();
         let Ok(is_up_to_date) = backlog.catch_up(&view) else { return Ok(()) };
         let Ok(queue) = backlog.queue(&view, now) else { return Ok(()) };
+        let Ok(closed_since) = outbox::server_closed_since(&view) else { return Ok(()) };
 
         let since = |at: Option<Timestamp>| at.map_or(0, |at| (now.0 - at.0).max(0) / 1000);
         let number = |count: usize| i64::try_from(count).unwrap_or(i64::MAX);
@@ -71,7 +72,7 @@ impl Collector for MailCollector {
                 "namingo_mail_server_closed",
                 "For how long the mail server has taken nothing",
                 seconds,
-                since(queue.server_error.map(|(at, _)| at)),
+                since(closed_since),
             ),
         ];
 

@@ -40,7 +40,7 @@ pub const GIVE_UP_MS: i64 = 90 * DAY_MS;
 const FORMER_GIVE_UP_MS: i64 = 5 * DAY_MS;
 /// How long the verification provider may be silent before staff are alerted.
 const SILENCE_MS: i64 = 24 * 60 * MINUTE_MS;
-/// How many refused mails one call of [`due`] examines, and one [`MailQueueAction::Drop`] drops.
+/// How many refused mails one call of [`due`] or [`server_closed_since`] examines, and one [`MailQueueAction::Drop`] drops.
 const PAGE_ROWS: usize = 10_000;
 /// How many journal rows one scan examines.
 pub const ROWS_MAX: usize = 20_000;
@@ -153,6 +153,20 @@ pub enum MailQueueAction {
 
 pub fn load_cursor(db: &impl Read) -> Result<OutboxCursor, StorageError> {
     Ok(db.get(&OUTBOX_CURSOR, &0)?.unwrap_or_default())
+}
+
+/// Since when the server takes no mail, whoever gets it. The error of a session that broke over one mail doesn't count:
+/// its recipient may be the cause, and must not be able to raise an alarm.
+pub fn server_closed_since(view: &View) -> Result<Option<Timestamp>, StorageError> {
+    let cursor = load_cursor(view)?;
+    let Some((since, _)) = &cursor.server_error else { return Ok(None) };
+    for row in view.range_rev(&OUTBOX, ..).take(PAGE_ROWS) {
+        let (_, mail) = row?;
+        if cursor.has_server_error(&mail.error) {
+            return Ok(None);
+        }
+    }
+    Ok(Some(*since))
 }
 
 pub(super) fn store_cursor(ctx: &mut RuleContext<'_>, new: &OutboxCursor) -> Result<(), StorageError> {

@@ -91,12 +91,18 @@ fn mail_recovers_from_each_fault_of_the_mail_server() {
         assert!(!last_error(&registry, "mail").is_empty());
         assert!(server.mails().iter().all(|mail| !mail.contains(&address)), "{name}");
 
-        // The outage stays on record for the panel's pages, also once the mail is set aside.
+        let closed_seconds = || registry.metric(1, "namingo_mail_server_closed_seconds");
         if matches!(mode, ProxyMode::StallAfter(_)) {
+            // The error stays on record for the panel's pages. One recipient may be its cause, so it raises no alarm.
             wait_until!(registry.metric(1, "namingo_mail_refused") > 0.0, "the mail is not set aside");
+            let status = || admin_args(&registry, &["mail", "status", "--json"]);
+            wait_until!(status().contains("closed_since"), "the error is not on record");
+            admin_args(&registry, &["clock", "advance", "1m"]);
+            assert!(closed_seconds() < 1.0);
+        } else {
+            admin_args(&registry, &["clock", "advance", "1m"]);
+            wait_until!(closed_seconds() > 0.0, "{name}");
         }
-        admin_args(&registry, &["clock", "advance", "1m"]);
-        wait_until!(registry.metric(1, "namingo_mail_server_closed_seconds") > 0.0, "{name}");
 
         proxy.set(ProxyMode::Pass);
         // A mail that was set aside is due again after some minutes.

@@ -158,6 +158,21 @@ fn an_outage_lasts_until_the_server_answers_about_a_mail() {
 }
 
 #[test]
+fn a_session_that_breaks_over_one_mail_does_not_close_the_server() {
+    let fixture = with_mails(2);
+    let stalled = "RCPT TO failed: no answer in time";
+    let result = DeliveryResult::Refused { error: stalled.into() };
+    fixture.done(&Actor::System, done(next(&fixture).unwrap().key, result, None));
+
+    let at = outbox::load_cursor(&fixture.view()).unwrap().next;
+    for (error, is_closed) in [(stalled, false), ("log-in: 535", true)] {
+        let advance = MailAdvance { from: at, to: at, server_error: Some(error.into()) };
+        fixture.done(&Actor::System, Command::MailAdvance(advance));
+        assert_eq!(outbox::server_closed_since(&fixture.view()).unwrap().is_some(), is_closed, "{error}");
+    }
+}
+
+#[test]
 fn a_backlog_reads_a_long_journal_in_parts_and_only_once() {
     let fixture = with_mails(2);
     for _ in 0..45_000 {
