@@ -6,7 +6,7 @@ use job::JobSpec;
 use operations::node_control::ElectionRecord;
 use raft::RaftStatus;
 use std::{
-    collections::BTreeSet,
+    collections::{BTreeMap, BTreeSet},
     convert::Infallible,
     time::{Duration, Instant},
 };
@@ -14,7 +14,7 @@ use tokio::sync::watch;
 
 /// An election takes longer than the pause.
 const SPEC: JobSpec = JobSpec { every: Duration::from_millis(100), ..JobSpec::DEFAULT };
-/// After a start, members have this long to respond before they are reported as unreachable.
+/// After a start, members have this long to respond before they are reported as unreachable. So has a new voter.
 const STARTUP_GRACE: Duration = Duration::from_secs(5);
 /// A handover has no leader for a moment too, which is no reason for a warning.
 const HANDOVER_GRACE: Duration = Duration::from_millis(500);
@@ -29,6 +29,26 @@ struct PeerState {
     leader: Option<u64>,
     term: u64,
     unreachable: BTreeSet<u64>,
+}
+
+/// Since when this node knows each voter. It probes only those that it knows, and a new node learns of them with the end
+/// of its first snapshot.
+#[derive(Default)]
+struct KnownVoters(BTreeMap<u64, Instant>);
+
+impl KnownVoters {
+    /// Notes the current voters, and returns those that may not have been probed yet.
+    fn update(&mut self, voters: &BTreeSet<u64>, now: Instant) -> BTreeSet<u64> {
+        self.0.retain(|id, _| voters.contains(id));
+        let mut new_voters = BTreeSet::new();
+        for id in voters {
+            let since = *self.0.entry(*id).or_insert(now);
+            if now.duration_since(since) < STARTUP_GRACE {
+                new_voters.insert(*id);
+            }
+        }
+        new_voters
+    }
 }
 
 /// A change to log.
@@ -58,13 +78,17 @@ impl Jobs {
     pub async fn log_peer_events(self) {
         let mut job = self.job_registry.register("peers", SPEC);
         let mut known = PeerState::default();
+        let mut voters = KnownVoters::default();
         let started = Instant::now();
         let mut led_at = started;
 
         loop {
             let work = async {
-                let status = self.cluster.status();
+                let mut status = self.cluster.status();
                 let own = status.id;
+                let new_voters = voters.update(&status.voters, Instant::now());
+                // A silent standby doesn't answer again by becoming a voter.
+                status.silent.retain(|id| !new_voters.contains(id) || known.unreachable.contains(id));
                 let now = PeerState::from_status(status, started.elapsed() >= STARTUP_GRACE);
                 self.metrics.set_leader(now.leader == Some(own));
 
@@ -167,6 +191,21 @@ mod tests {
 
     fn known(leader: Option<u64>, term: u64, unreachable: &[u64]) -> PeerState {
         PeerState { leader, term, unreachable: unreachable.iter().copied().collect() }
+    }
+
+    #[test]
+    fn a_voter_has_its_grace_from_when_it_becomes_known() {
+        let start = Instant::now();
+        let mut voters = KnownVoters::default();
+        let mut new_at = |ids: &[u64], seconds: u64| {
+            let ids: BTreeSet<u64> = ids.iter().copied().collect();
+            voters.update(&ids, start + Duration::from_secs(seconds))
+        };
+        assert_eq!(new_at(&[], 0), BTreeSet::new());
+        assert_eq!(new_at(&[1], 20), BTreeSet::from([1]));
+        assert_eq!(new_at(&[1, 2], 25), BTreeSet::from([2]));
+        assert_eq!(new_at(&[2], 30), BTreeSet::new());
+        assert_eq!(new_at(&[1, 2], 31), BTreeSet::from([1]));
     }
 
     #[test]

@@ -73,7 +73,12 @@ pub async fn catch_up(cluster: &RaftNode) -> CatchUp {
 pub async fn wait_until_current(cluster: &RaftNode) {
     // The read itself waits for a leader, so the loop needs no pause.
     while let Err(reason) = cluster.view(Freshness::Linearizable).await {
-        tracing::info!(%reason, "waiting to catch up");
+        // A read that times out blames the leader, also while that sends a snapshot.
+        if cluster.is_receiving_snapshot() {
+            tracing::info!("waiting to catch up: a snapshot is on its way");
+        } else {
+            tracing::info!(%reason, "waiting to catch up");
+        }
     }
 }
 
