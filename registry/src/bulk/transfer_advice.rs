@@ -15,7 +15,7 @@ words! {
     pub enum TransferAdvice {
         Away = "away" => "it has another sponsor now; staff can move it back, and undo again",
         BackSince = "back_since" => "it has come back to a former sponsor since; undo again",
-        Back = "back" => "it is back at a former sponsor; check its history, and correct by hand what is still wrong",
+        Back = "back" => "it is back at a former sponsor; if that is the wrong one, staff can move it, and undo again; otherwise correct by hand what is still wrong",
         Contact = "contact" => "its sponsor has changed, and only a transfer moves a single contact; check its history, and correct it by hand",
         Deleted = "deleted" => "it has been deleted since, so nothing is left to undo",
     }
