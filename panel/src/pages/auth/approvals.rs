@@ -207,10 +207,10 @@ pub fn author_properties(ctx: &RequestContext, approval: &Approval) -> Result<Ve
 
 fn details_card(ctx: &RequestContext, approval: &Approval) -> Result<Card, PageError> {
     let mut properties = author_properties(ctx, approval)?;
-    properties.extend([
-        Property::new(ctx.t("asked-on"), ctx.texts.date_time(approval.requested)),
-        Property::new(ctx.t("until-when"), ctx.texts.date_time(approval.until)),
-    ]);
+    properties.push(Property::new(ctx.t("asked-on"), ctx.texts.date_time(approval.requested)));
+    if approval.decision.is_none() {
+        properties.push(Property::new(ctx.t("until-when"), ctx.texts.date_time(approval.until)));
+    }
     if let Some(case) = stored_texts::case_number(&approval.object) {
         let link = routes::can_open(ctx, "/cases/{id}")
             .then(|| Inline::link(cases::path(case), cases::title(ctx, case)));

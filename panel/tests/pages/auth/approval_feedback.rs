@@ -33,8 +33,10 @@ async fn a_rejection_needs_a_reason_which_its_author_reads() {
     let harness = with_deletions(&["one.example"]);
     let refused = harness.post(APPROVER, "/approvals/1", &[("say", "refuse"), ("reason", " ")]).await;
     assert_eq!((refused.status, pending(&harness)), (422, 1));
+    assert_has(&harness.get(AUTHOR, "/approvals/1").await, &["<dt>Expires"]);
 
     harness.post(APPROVER, "/approvals/1", &[("say", "refuse"), ("reason", "still in use")]).await;
+    assert_lacks(&harness.get(AUTHOR, "/approvals/1").await, &["<dt>Expires"]);
     assert_has(
         &harness.get(AUTHOR, "/").await,
         &["Your request was rejected", "/approvals/1", "still in use"],
