@@ -126,6 +126,7 @@ rules-of-new-tld = Einstellungen, die vom Standard abweichen
 rule-applies-later = Ab jetzt. Laufende Fristen behalten ihre Daten.
 rule-applies-expiry = Beim nächsten Ablauf. Betroffene Domains: { $count }
 rule-applies-locks = Sofort. Gesperrte oder entsperrte Domains: { $count }
+rule-applies-registrations = Sofort, für neue Registrierungen.
 rule-show-names = Namen anzeigen
 price-of = Preis
 price-from = Gültig ab

@@ -126,6 +126,7 @@ rules-of-new-tld = Settings that differ from the defaults
 rule-applies-later = From now on. Periods that are running keep their dates.
 rule-applies-expiry = At the next expiry. Domains affected: { $count }
 rule-applies-locks = At once. Domains locked or unlocked: { $count }
+rule-applies-registrations = At once, to new registrations.
 rule-show-names = Show names
 price-of = Price
 price-from = Effective from

@@ -126,6 +126,7 @@ rules-of-new-tld = Paramètres différents des valeurs par défaut
 rule-applies-later = Dès maintenant. Les délais en cours gardent leurs dates.
 rule-applies-expiry = À la prochaine expiration. Domaines concernés : { $count }
 rule-applies-locks = Aussitôt. Domaines verrouillés ou déverrouillés : { $count }
+rule-applies-registrations = Aussitôt, aux nouveaux enregistrements.
 rule-show-names = Afficher les noms
 price-of = Tarif
 price-from = À partir du

@@ -126,6 +126,7 @@ rules-of-new-tld = Instellingen die van de standaard afwijken
 rule-applies-later = Vanaf nu. Lopende termijnen houden hun datums.
 rule-applies-expiry = Bij de volgende vervaldatum. Betrokken domeinen: { $count }
 rule-applies-locks = Direct. Vergrendelde of ontgrendelde domeinen: { $count }
+rule-applies-registrations = Direct, voor nieuwe registraties.
 rule-show-names = Namen tonen
 price-of = Prijs
 price-from = Geldig vanaf

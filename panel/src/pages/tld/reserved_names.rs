@@ -311,7 +311,11 @@ async fn change_classes(
 fn dialog(ctx: &RequestContext, zone: &str, labels: &[String], word: &str) -> Dialog {
     let object = match labels {
         [label] => unicode_name(&format!("{label}.{zone}")).into_owned(),
-        all => ctx.t_args("batch-names", &[("n", all.len().into())]),
+        all => {
+            // A list's names can decide the TLD, whatever the form says.
+            let count = ctx.t_args("batch-names", &[("n", all.len().into())]);
+            format!("{count} (.{})", unicode_name(zone))
+        }
     };
     let title = format!("{object}: {}", ctx.t(&format!("mark-{word}")));
     Dialog::new(title, ctx.t(&format!("confirm-names-{word}")), PATH)

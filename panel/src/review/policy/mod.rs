@@ -112,12 +112,11 @@ fn change_rows(
             Cell::from(count.and(codes(names)))
         };
         let label = crate::field_changes::field_label(ctx, &change.key);
-        return vec![ChangeRow {
-            label,
-            before: change.old.clone().into(),
-            after,
-            applies: change.effect.clone(),
-        }];
+        let applies = match change.key.as_str() {
+            "premium" | "reserved" => ctx.t("rule-applies-registrations"),
+            _ => change.effect.clone(),
+        };
+        return vec![ChangeRow { label, before: change.old.clone().into(), after, applies }];
     };
 
     let applies = applies(ctx, key, change.names);

@@ -84,6 +84,7 @@ async fn two_currencies_three_classes_premium_names_and_a_postponed_rise() {
     let sheet = format!("Domain,Price class\r\n{}", String::from_iter(rows));
     let review = upload(&harness, "example", &sheet).await;
     assert_has(&review, &["class gold can’t be registered in EUR. Add its prices", "<summary>Show names"]);
+    assert_has(&review, &["domains (.example): premium", "At once, to new registrations."]);
     apply(user, review).await;
 
     set_prices(user, "/zones/example/prices?currency=EUR&class=gold", &[], "500.00").await;
