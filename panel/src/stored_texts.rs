@@ -15,6 +15,7 @@ use registry::{
     engine::journal::JournalRow,
     registrar::handle_of,
     tld::KEYS,
+    types::idn::unicode_name,
 };
 
 /// The node's number in `owner of node 1`.
@@ -136,6 +137,31 @@ fn policy_line(ctx: &RequestContext, line: &str) -> Option<String> {
         signs.into_iter().fold(text.replace(['[', ']'], ""), |text, (from, to)| text.replace(from, to))
     };
     Some(format!("{label}: {}", values.split('"').enumerate().map(plain).collect::<String>()))
+}
+
+/// Translates a row of a list of names, such as `+ bücher: class gold`. A user's note, and what follows it, stays as it is.
+pub fn list_row(ctx: &RequestContext, row: &str) -> String {
+    let Some((sign, rest)) = row.split_once(' ') else { return row.to_owned() };
+    let Some((label, rest)) = rest.split_once(": ") else { return row.to_owned() };
+    let (entries, note) = rest.split_at(rest.find(", \"").unwrap_or(rest.len()));
+
+    let translate = |entry: &str| match entry.strip_prefix("class ") {
+        Some(class) => ctx.t_args("rule-list-class", &[("name", class.into())]),
+        None => ctx.texts.find(&format!("mark-{entry}"), &[]).unwrap_or_else(|| entry.to_owned()),
+    };
+    let entries = match entries.strip_prefix("no longer ") {
+        Some(entry) => ctx.t_args("rule-list-former", &[("entry", translate(entry).into())]),
+        None => entries.split(" -> ").map(translate).collect::<Vec<_>>().join(" → "),
+    };
+    format!("{sign} {}: {entries}{note}", unicode_name(label))
+}
+
+/// The class that a row of the premium list gives its name. `None`: the name leaves the list.
+pub fn new_class(row: &str) -> Option<&str> {
+    if row.starts_with('-') {
+        return None;
+    }
+    row.rsplit_once(" class ").map(|(_, class)| class)
 }
 
 /// Translates `create, class gold, 3 years`, which the replicated refusal holds only as text.

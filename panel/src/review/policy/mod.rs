@@ -5,19 +5,20 @@
 mod price_diff;
 
 use crate::{
-    components::{Block, Card, Cell, Column, Inline, Line, Property, Section, Table},
+    components::{Block, Card, Cell, Column, Inline, Line, Property, Section, Severity, Table},
     i18n::format_count,
     page_error::PageError,
     pages::{billing::promotions, tld::policy_keys},
     request_context::RequestContext,
+    stored_texts,
 };
 use operations::tld::PolicyChange;
 use registry::{
     Command, DomainName,
     billing::PricedCommand,
     tld::{self, ChangeScope, DnsPolicy, KEYS, Policy, PolicyKey, ValueKind},
-    types::idn::unicode_name,
 };
+use std::collections::BTreeMap;
 
 /// How many removed, changed and added rows of a list are shown, each.
 const LISTED_MAX: usize = 500;
@@ -103,8 +104,9 @@ fn change_rows(
     let codes = |rows: Vec<String>| if rows.is_empty() { None } else { Some(Inline::Codes(rows)) };
     let Some(key) = KEYS.iter().find(|key| key.name == change.key) else {
         // A list of names, or the names that conflict with the policy.
-        let names: Vec<String> = listed.iter().map(|row| with_unicode_label(row)).collect();
-        let count = Line::from(change.new.clone());
+        let names: Vec<String> = listed.iter().map(|row| stored_texts::list_row(ctx, row)).collect();
+        let is_list = matches!(change.key.as_str(), "premium" | "reserved");
+        let count = if is_list { list_counts(ctx, change) } else { Line::from(change.new.clone()) };
         let after = if names.len() > UNFOLDED_MAX {
             let lines = names.into_iter().map(|name| Line::from(Inline::Code(name))).collect();
             Cell::from(count).folded(ctx.t("rule-show-names"), lines)
@@ -112,10 +114,7 @@ fn change_rows(
             Cell::from(count.and(codes(names)))
         };
         let label = crate::field_changes::field_label(ctx, &change.key);
-        let applies = match change.key.as_str() {
-            "premium" | "reserved" => ctx.t("rule-applies-registrations"),
-            _ => change.effect.clone(),
-        };
+        let applies = if is_list { ctx.t("rule-applies-registrations") } else { change.effect.clone() };
         return vec![ChangeRow { label, before: change.old.clone().into(), after, applies }];
     };
 
@@ -148,11 +147,29 @@ fn change_rows(
     }]
 }
 
-/// A row of a list of names, such as `+ bücher: class gold`. The rest of the row can be a user's note, and stays as it is.
-fn with_unicode_label(row: &str) -> String {
-    let Some((sign, rest)) = row.split_once(' ') else { return row.to_owned() };
-    let Some((label, entry)) = rest.split_once(": ") else { return row.to_owned() };
-    format!("{sign} {}: {entry}", unicode_name(label))
+/// How many names a list gains, loses and changes, and how many of them get each price class.
+fn list_counts(ctx: &RequestContext, change: &PolicyChange) -> Line {
+    let mut sums = Vec::new();
+    for (sign, id) in [("+", "rule-list-added"), ("-", "rule-list-removed"), ("~", "rule-list-changed")] {
+        let listed = change.rows.iter().filter(|row| row.starts_with(sign)).count() as u64;
+        let count = listed + change.omitted.get(sign).copied().unwrap_or_default();
+        if count > 0 {
+            sums.push(ctx.t_args(id, &[("count", format_count(count).into())]));
+        }
+    }
+    let sums = Line::from(sums.join("; "));
+    // The classes of omitted rows are unknown.
+    if change.key != "premium" || !change.omitted.is_empty() {
+        return sums;
+    }
+
+    let mut classes: BTreeMap<&str, u64> = BTreeMap::new();
+    for class in change.rows.iter().filter_map(|row| stored_texts::new_class(row)) {
+        *classes.entry(class).or_default() += 1;
+    }
+    classes.into_iter().fold(sums, |line, (class, count)| {
+        line.and(Inline::Tag(Severity::Neutral, format!("{class}: {}", format_count(count))))
+    })
 }
 
 /// The id of each part's label, with its value.

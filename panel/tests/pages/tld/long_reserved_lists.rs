@@ -38,7 +38,7 @@ async fn a_long_change_shows_its_first_names_and_a_count() {
     let number = approval::newest(&harness.view(), None, 1).unwrap()[0].0;
 
     let page = harness.get("administrator", &format!("/approvals/{number}")).await.text.replace(',', "");
-    for (text, is_shown) in [("2000 names", true), ("a-0499", true), ("a-0500", false), (">1500<", true)] {
+    for (text, is_shown) in [("Added: 2000", true), ("a-0499", true), ("a-0500", false), (">1500<", true)] {
         assert_eq!(page.contains(text), is_shown, "{text} in {page}");
     }
     harness.run_ok(&Actor::operator("second"), Command::ApprovalGrant(ApprovalGrant::new(number)));

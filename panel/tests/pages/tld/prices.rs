@@ -185,13 +185,21 @@ async fn premium_names_keep_their_reservation_and_need_one_known_class() {
     }
 
     let review = upload(&harness, "shop", "Domain,Price class\nbücher,gold\n").await;
-    assert_has(&review, &["+ bücher: class gold"]);
+    assert_has(&review, &["+ bücher: class gold", "Added: 1", "gold: 1"]);
 
     assert_eq!(values(&user.open("/reserved?zone=shop > form=change").await.unwrap())["zone"], "shop");
 
     let form = "/reserved?form=change";
     apply(user, fill(user, form, &[("name", "books.shop"), ("class", "gold")]).await).await;
     assert_has(&user.get("/reserved?kind=class").await, &["for the auction", "500.00 EUR"]);
+    let headers = [
+        ("sec-fetch-site", "same-origin"),
+        ("content-type", "application/x-www-form-urlencoded"),
+        ("accept-language", "de"),
+    ];
+    let body = "name=books.shop&zone=shop&kind=free-class".to_owned();
+    let german = harness.request(STAFF, "POST", "/reserved", body, &headers).await;
+    assert_has(&german, &["Entfernt: 1", "- books: nicht mehr Klasse gold"]);
     apply(user, fill(user, form, &[("name", "books.shop"), ("kind", "free-class")]).await).await;
     assert_lacks(&user.get("/reserved?kind=class").await, &["books.shop"]);
     assert_has(&user.get("/reserved?kind=reserved").await, &["for the auction"]);
