@@ -79,8 +79,48 @@ pub fn invitation_title(ctx: &RequestContext, approval: &Approval) -> Option<Str
     Some(ctx.t_args(id, &[("name", name.into())]))
 }
 
+/// What a decided request was about. The length of a price list is left out if its changed rows follow.
+pub fn summary_lines(ctx: &RequestContext, approval: &Approval) -> Vec<String> {
+    let has_price_rows = approval.summary.iter().any(|line| price_row(ctx, line).is_some());
+    let mut lines = Vec::new();
+    for line in &approval.summary {
+        if let Some(row) = price_row(ctx, line) {
+            lines.push(row);
+        } else if !(has_price_rows && line.starts_with("price: ")) {
+            lines.push(summary_line(ctx, approval, line));
+        }
+    }
+    lines
+}
+
+/// `price: + { currency = "EUR", from = "2026-06-01T00:00:00Z", create = "20.00" }`. The line may be cut.
+fn price_row(ctx: &RequestContext, line: &str) -> Option<String> {
+    let (sign, fields) = line.strip_prefix("price: ")?.split_once(" { ")?;
+    let id = match sign {
+        "+" => "price-row-added",
+        "-" => "price-row-removed",
+        _ => return None,
+    };
+
+    let translate = |field: &str| {
+        let Some((key, value)) = field.split_once(" = ") else { return field.to_owned() };
+        match (key, Timestamp::parse(value)) {
+            ("currency", _) => value.to_owned(),
+            ("from", Some(at)) => ctx.t_args("from-day", &[("date", ctx.texts.date(at).into())]),
+            ("until", Some(at)) => ctx.t_args("until", &[("date", ctx.texts.date(at).into())]),
+            _ => {
+                let label = ctx.texts.find(&format!("price-{key}"), &[]).unwrap_or_else(|| key.to_owned());
+                format!("{label} {value}")
+            }
+        }
+    };
+    let fields = fields.strip_suffix(" }").unwrap_or(fields).replace('"', "");
+    let prices = fields.split(", ").map(translate).collect::<Vec<_>>().join(", ");
+    Some(ctx.t_args(id, &[("prices", prices.into())]))
+}
+
 /// A line of a decided request, which is stored in English, as close to the words of its review as the text allows.
-pub fn summary_line(ctx: &RequestContext, approval: &Approval, line: &str) -> String {
+fn summary_line(ctx: &RequestContext, approval: &Approval, line: &str) -> String {
     let name = approval.object.as_str();
     if line == format!("invite {name}") {
         return ctx.t_args("accounts-effect-invite", &[("name", name.into())]);

@@ -262,11 +262,7 @@ async fn request_page(ctx: &RequestContext, number: u64, approval: &Approval) ->
     }
 
     if !approval.summary.is_empty() {
-        let lines = approval
-            .summary
-            .iter()
-            .map(|line| Line::from(stored_texts::summary_line(ctx, approval, line)))
-            .collect();
+        let lines = stored_texts::summary_lines(ctx, approval).into_iter().map(Line::from).collect();
         page =
             page.block(Card::new("summary", ctx.t("approval-summary")).section(Section::Paragraphs(lines)));
     }
