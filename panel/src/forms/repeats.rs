@@ -116,7 +116,7 @@ impl SentForm {
             return Ok(PageResponse::Redirect(to.clone()));
         }
 
-        let page = if ctx.is_public { self.url.as_str() } else { typed_input::nearest_page(&self.url) };
+        let page = if ctx.is_public { self.url.as_str() } else { typed_input::result_page(&self.url) };
         let separator = if page.contains('?') { '&' } else { '?' };
         let to = format!("{page}{separator}{ALREADY_SENT}=yes");
         let form_key = Some(Arc::new(FormKey::new(&self.fingerprint, self.shown_index)));

@@ -86,7 +86,8 @@ pub fn render(ctx: &RequestContext, page: &Page, kind: RequestKind) -> String {
     let history_url = match kind {
         RequestKind::Get => None,
         _ if ctx.is_public => Some(""),
-        _ => Some(typed_input::nearest_page(&ctx.url)),
+        RequestKind::Form => Some(typed_input::nearest_page(&ctx.url)),
+        RequestKind::Change => Some(typed_input::result_page(&ctx.url)),
     };
     let is_result = kind == RequestKind::Change;
     let brand = Brand::load(&ctx.view, ctx.texts);

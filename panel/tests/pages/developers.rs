@@ -76,10 +76,10 @@ async fn a_form_that_the_registry_has_refused_can_be_sent_again_until_it_succeed
 
     let oldest = webhook::id_text(webhook::all(&harness.view()).unwrap()[0].id);
     assert_eq!(harness.post(OWNER, &format!("{new}/{oldest}"), &[("form", "delete")]).await.status, 303);
-    assert_has(&harness.post(OWNER, new, &fields).await, &["whsec_"]);
+    assert_has(&harness.post(OWNER, new, &fields).await, &["whsec_", "data-history-url=\"/webhooks\""]);
 
     harness.restart_panel();
-    assert!(harness.post(OWNER, new, &fields).await.location.ends_with("already-sent=yes"));
+    assert_eq!(harness.post(OWNER, new, &fields).await.location, "/webhooks?already-sent=yes");
 }
 
 #[tokio::test]
