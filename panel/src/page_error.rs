@@ -157,6 +157,7 @@ impl PageError {
         };
 
         let text = match self {
+            PageError::NotFound if ctx.is_staff() => ctx.t("problem-missing-staff"),
             PageError::Invalid(message) => message.clone(),
             PageError::Refused(refusal) => refusal_messages::message_with_advice(ctx, refusal),
             PageError::Unavailable(error) => refusal_messages::unavailable_message(ctx.texts, error),

@@ -116,6 +116,7 @@ problem-log-in = Bitte melden Sie sich an
 problem-log-in-text = Ihre Sitzung ist beendet.
 problem-missing = Seite nicht gefunden
 problem-missing-text = Prüfen Sie die Schreibweise. Das Objekt kann auch zu einem anderen Registrar gehören.
+problem-missing-staff = Prüfen Sie die Schreibweise. Das Objekt wurde vielleicht gelöscht.
 problem-forbidden = Dafür fehlt Ihnen die Berechtigung
 problem-forbidden-text = Bitten Sie einen Administrator, Ihre Rolle zu ändern.
 problem-foreign = Anfrage blockiert

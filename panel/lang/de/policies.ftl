@@ -142,6 +142,7 @@ new-prices-title = Neue Preise für .{ $zone }
 new-prices-lede = Die aktuellen Preise gelten, bis die neuen in Kraft treten.
 scheduled-prices-title = Geplante Preise für .{ $zone }
 price-withdraw = Diese Preise zurückziehen
+price-no-longer-scheduled = Diese Preise sind für dieses Datum nicht mehr geplant. Sie gelten bereits oder wurden verschoben oder zurückgezogen.
 price-row-added = Hinzugefügte Preise: { $prices }
 price-row-removed = Entfernte Preise: { $prices }
 price-from-hint = Nur Erhöhungen müssen angekündigt werden. Die Preise für Registrierung und Wiederherstellung können ab { $create } steigen, die für Verlängerung und Transfer ab { $renew }. Senkungen sind ab heute möglich.

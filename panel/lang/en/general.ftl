@@ -116,6 +116,7 @@ problem-log-in = Sign in to continue
 problem-log-in-text = Your session has ended.
 problem-missing = Page not found
 problem-missing-text = Check the spelling. The object may also belong to another registrar.
+problem-missing-staff = Check the spelling. The object may have been deleted.
 problem-forbidden = You don’t have permission to do this
 problem-forbidden-text = Ask an administrator to change your role.
 problem-foreign = Request blocked

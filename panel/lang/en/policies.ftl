@@ -142,6 +142,7 @@ new-prices-title = New prices for .{ $zone }
 new-prices-lede = Current prices apply until the new ones take effect.
 scheduled-prices-title = Scheduled prices for .{ $zone }
 price-withdraw = Withdraw these prices
+price-no-longer-scheduled = These prices are no longer scheduled for that date. They have begun, or were moved or withdrawn.
 price-row-added = Prices added: { $prices }
 price-row-removed = Prices removed: { $prices }
 price-from-hint = Only increases need notice. Registration and restore prices can rise from { $create }, renewal and transfer prices from { $renew }. Reductions can start today.

@@ -113,6 +113,7 @@ problem-log-in = Connectez-vous pour continuer
 problem-log-in-text = Votre session a pris fin.
 problem-missing = Page introuvable
 problem-missing-text = Vérifiez l’orthographe. L’objet appartient peut-être à un autre bureau d’enregistrement.
+problem-missing-staff = Vérifiez l’orthographe. L’objet a peut-être été supprimé.
 problem-forbidden = Vous n’avez pas l’autorisation requise
 problem-forbidden-text = Demandez à un administrateur de modifier votre rôle.
 problem-foreign = Requête bloquée

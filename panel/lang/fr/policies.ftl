@@ -142,6 +142,7 @@ new-prices-title = Nouveaux tarifs de .{ $zone }
 new-prices-lede = Les tarifs actuels s’appliquent jusqu’à l’entrée en vigueur des nouveaux.
 scheduled-prices-title = Tarifs programmés de .{ $zone }
 price-withdraw = Retirer ces tarifs
+price-no-longer-scheduled = Ces tarifs ne sont plus prévus à cette date. Ils sont en vigueur, ou ont été déplacés ou retirés.
 price-row-added = Tarifs ajoutés : { $prices }
 price-row-removed = Tarifs retirés : { $prices }
 price-from-hint = Seules les hausses exigent un préavis. Les prix d’enregistrement et de restauration peuvent augmenter à partir du { $create }, ceux de renouvellement et de transfert à partir du { $renew }. Les baisses sont possibles dès aujourd’hui.

@@ -110,6 +110,7 @@ problem-log-in = Log in om door te gaan
 problem-log-in-text = Uw sessie is beëindigd.
 problem-missing = Pagina niet gevonden
 problem-missing-text = Controleer de spelling. Het object kan ook bij een andere registrar horen.
+problem-missing-staff = Controleer de spelling. Het object is mogelijk verwijderd.
 problem-forbidden = U hebt hiervoor geen rechten
 problem-forbidden-text = Vraag een beheerder om uw rol te wijzigen.
 problem-foreign = Verzoek geblokkeerd

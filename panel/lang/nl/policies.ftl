@@ -142,6 +142,7 @@ new-prices-title = Nieuwe prijzen voor .{ $zone }
 new-prices-lede = De huidige prijzen gelden tot de nieuwe ingaan.
 scheduled-prices-title = Geplande prijzen voor .{ $zone }
 price-withdraw = Deze prijzen intrekken
+price-no-longer-scheduled = Deze prijzen zijn niet meer gepland voor die datum. Ze zijn ingegaan, verplaatst of ingetrokken.
 price-row-added = Toegevoegde prijzen: { $prices }
 price-row-removed = Verwijderde prijzen: { $prices }
 price-from-hint = Alleen verhogingen moeten worden aangekondigd. De prijzen voor registratie en herstel kunnen vanaf { $create } stijgen, die voor verlenging en verhuizing vanaf { $renew }. Verlagingen kunnen vandaag ingaan.

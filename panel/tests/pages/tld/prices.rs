@@ -104,6 +104,10 @@ async fn two_currencies_three_classes_premium_names_and_a_postponed_rise() {
     let postponed = fill(user, JUNE, &[("from", "2026-07-01")]).await;
     assert_has(&postponed, &["through 30 Jun 2026"]);
     apply(user, postponed).await;
+    let old_link = user.get(&format!("{euros}&class=standard&scheduled=1780272000000")).await;
+    assert_has(&old_link, &["no longer scheduled", "from 1 Jul 2026"]);
+    let missing = user.get("/zones/nosuch/prices").await;
+    assert_has(&missing, &["Page not found", "may have been deleted"]);
 
     let july = Timestamp::parse("2026-07-01").unwrap();
     let last = format!("name{}.example", count - 1);

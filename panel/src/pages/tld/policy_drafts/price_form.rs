@@ -1,7 +1,10 @@
 //! The form for new prices, also those of a new class or currency. They get a row with their start date in the TLD's price
 //! list, unless it has one for that date.
 
-use super::{editor::DraftEditor, scheduled_price_form::Scheduled};
+use super::{
+    editor::DraftEditor,
+    scheduled_price_form::{Scheduled, outdated_link_page},
+};
 use crate::{
     components::{Field, FieldKind, Form, Line, Page},
     forms::{
@@ -218,9 +221,11 @@ fn class_name<'c>(ctx: &'c RequestContext, base: &'c DraftEditor) -> &'c str {
 
 pub fn form(ctx: &RequestContext) -> Result<Page, PageError> {
     let base = DraftEditor::from_request(ctx)?;
-    match Scheduled::from_request(ctx, &base)? {
-        Some(scheduled) => scheduled.page(ctx, &base),
-        None => page(ctx, &base),
+    match Scheduled::from_request(ctx, &base) {
+        Ok(Some(scheduled)) => scheduled.page(ctx, &base),
+        Ok(None) => page(ctx, &base),
+        Err(PageError::NotFound) => outdated_link_page(ctx, &base),
+        Err(error) => Err(error),
     }
 }
 

@@ -5,7 +5,7 @@ use super::{
     price_form::{chosen, form_page, notice_hint, price_field, read_price, row_start},
 };
 use crate::{
-    components::{Line, Page},
+    components::{Alert, Block, Line, Page, Severity},
     forms::{self, Checkbox, CurrencyCode, Date, OrShow, Text, form},
     page_error::PageError,
     page_response::PageResult,
@@ -34,6 +34,15 @@ form! {
     struct WithdrawalForm {
         withdraw: Checkbox = "price-withdraw",
     }
+}
+
+/// What an old link to scheduled prices shows: the prices as they are now.
+pub fn outdated_link_page(ctx: &RequestContext, base: &DraftEditor) -> Result<Page, PageError> {
+    let note = Alert::new(Severity::Info, ctx.t("price-no-longer-scheduled"));
+    let mut page = Page::new("prices", ctx.t("menu-prices")).alert(note);
+    page.blocks
+        .extend(prices::price_card(ctx, &base.tld.name, &base.policy, base.number())?.map(Block::Card));
+    Ok(page)
 }
 
 /// Prices that begin later.
