@@ -100,7 +100,8 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     if are_people_pending {
         page = page.block(pending_alert(&ctx, "search-people-indexing"));
     } else if is_empty {
-        let mut line = Line::from(ctx.t("search-nothing"));
+        let listed = pages::tld::reserved_names::search_result(&ctx, text)?;
+        let mut line = listed.unwrap_or_else(|| Line::from(ctx.t("search-nothing")));
         let name = registrable_name(&ctx, text)?.map(|name| domain::unicode(&name));
         let label = || idn::to_ascii(text).is_ok() && !text.is_empty() && !text.contains(['.', '@', ' ']);
         if let Some(name) = name.or_else(|| label().then(|| text.to_owned()))

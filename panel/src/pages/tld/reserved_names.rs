@@ -5,7 +5,7 @@ use super::{
     price_rows,
 };
 use crate::{
-    components::{Cell, Column, Form, Inline, Line, List, Page, Table},
+    components::{Cell, Column, Form, Inline, Line, List, Page, Severity, Table},
     forms::{self, EncodingName, File, Optional, Options, OrShow, Text, field_errors, form},
     layout::object_page::ObjectPage,
     list_query::ListQuery,
@@ -17,6 +17,7 @@ use crate::{
         effect_cards::format_amounts,
         preview::{self, Dialog},
     },
+    routes,
 };
 use operations::{
     Mutation,
@@ -30,7 +31,7 @@ use registry::{
     auth::Permission,
     billing::{Buyer, PricedCommand, STANDARD},
     tld::{self, LIST_ENTRIES_MAX, LabelEntry, Policy, ReservationType},
-    types::idn::{pasted_name, unicode_name},
+    types::idn::{parse_name, pasted_name, unicode_name},
 };
 use std::collections::BTreeSet;
 use storage::StorageError;
@@ -55,6 +56,23 @@ form! {
 
 fn kind_of(entry: &LabelEntry) -> &'static str {
     entry.kind.map_or("class", |kind| if kind == ReservationType::Token { "token" } else { kind.as_str() })
+}
+
+/// What the lists say about a name that a user has searched for. `None`: nothing, or the user may not read them.
+pub fn search_result(ctx: &RequestContext, text: &str) -> Result<Option<Line>, PageError> {
+    if !routes::can_open(ctx, PATH) {
+        return Ok(None);
+    }
+    let Ok(name) = parse_name(text) else { return Ok(None) };
+    let tld::NameLocation::Registrable { tld: found, .. } = tld::locate(&ctx.view, &name)? else {
+        return Ok(None);
+    };
+    let Some(entry) = tld::label_entry_by_id(&ctx.view, found.id, name.label())? else { return Ok(None) };
+
+    let link = Inline::object_link(format!("{PATH}?q={name}"), unicode(&name));
+    let kind = Inline::Tag(Severity::Neutral, ctx.t(&format!("mark-{}", kind_of(&entry))));
+    let class = entry.class.map(|class| Inline::Muted(format!("{} {class}", ctx.t("price-class"))));
+    Ok(Some(Line::from(link).and(kind).and(class)))
 }
 
 fn tld_options(ctx: &RequestContext) -> Result<Vec<(String, String)>, PageError> {

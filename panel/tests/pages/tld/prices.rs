@@ -90,6 +90,9 @@ async fn two_currencies_three_classes_premium_names_and_a_postponed_rise() {
     set_prices(user, "/zones/example/prices?currency=EUR&class=gold", &[], "500.00").await;
     set_prices(user, "/zones/example/prices?currency=EUR&class=silver", &[], "100.00").await;
     assert_has(&user.get("/reserved?q=name0.").await, &["gold", "550.00 USD, 500.00 EUR"]);
+    let search = "/search?q=name12.example";
+    assert_has(&user.get(search).await, &["/reserved?q=name12.example", "Price class gold"]);
+    assert_has(&harness.get("beta-owner", search).await, &["No results."]);
 
     let euros = "/zones/example/prices?currency=EUR";
     for price in ["15.00", "14.00"] {
