@@ -22,7 +22,8 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     let mut is_free = true;
     for (name, tld) in tld::all(&ctx.view)? {
         if let Some(card) = price_card(&ctx, &name, &tld.policy, None)? {
-            page = page.block(card);
+            // The subtitle says the same as the card's hint.
+            page = page.block(card.hint(String::new()));
             is_free = false;
         }
     }

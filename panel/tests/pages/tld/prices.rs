@@ -89,7 +89,10 @@ async fn two_currencies_three_classes_premium_names_and_a_postponed_rise() {
 
     set_prices(user, "/zones/example/prices?currency=EUR&class=gold", &[], "500.00").await;
     set_prices(user, "/zones/example/prices?currency=EUR&class=silver", &[], "100.00").await;
-    assert_has(&user.get("/reserved?q=name0.").await, &["gold", "550.00 USD, 500.00 EUR"]);
+    assert_has(
+        &user.get("/reserved?q=name0.").await,
+        &["Reserved and premium names", "gold", "550.00 USD, 500.00 EUR"],
+    );
     let search = "/search?q=name12.example";
     assert_has(&user.get(search).await, &["/reserved?q=name12.example", "Price class gold"]);
     assert_has(&harness.get("beta-owner", search).await, &["No results."]);
@@ -100,7 +103,7 @@ async fn two_currencies_three_classes_premium_names_and_a_postponed_rise() {
     }
     let list = harness.get("beta-owner", "/prices").await;
     assert_has(&list, &["14.00", "<span class=\"sub\">from 1 Jun 2026"]);
-    assert_lacks(&list, &["15.00", "scheduled="]);
+    assert_lacks(&list, &["15.00", "scheduled=", "excluding tax"]);
 
     let again = fill(user, euros, &[("from", "2026-07-01"), ("create", "14.00")]).await;
     assert_has(&again, &["already apply", "Edit or withdraw"]);
