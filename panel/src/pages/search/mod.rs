@@ -100,19 +100,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     if are_people_pending {
         page = page.block(pending_alert(&ctx, "search-people-indexing"));
     } else if is_empty {
-        let listed = pages::tld::reserved_names::search_result(&ctx, text)?;
-        let mut line = listed.unwrap_or_else(|| Line::from(ctx.t("search-nothing")));
-        let name = registrable_name(&ctx, text)?.map(|name| domain::unicode(&name));
-        let label = || idn::to_ascii(text).is_ok() && !text.is_empty() && !text.contains(['.', '@', ' ']);
-        if let Some(name) = name.or_else(|| label().then(|| text.to_owned()))
-            && crate::routes::can_open(&ctx, "/domains/new")
-        {
-            line = line.and(Inline::link(
-                format!("/domains/new?names={}", percent_encode(&name)),
-                ctx.t("search-register"),
-            ));
-        }
-        page = page.block(Alert::new(Severity::Info, line));
+        page = page.block(no_object_alert(&ctx, text)?);
     }
 
     page.blocks.extend(people.map(Block::Card));
@@ -133,6 +121,23 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         page = page.block(Alert::new(Severity::Info, Line::from(ctx.t("search-older-skipped")).and(link)));
     }
     Ok(page.into())
+}
+
+/// Says that nothing was found, or that the name is reserved or premium.
+fn no_object_alert(ctx: &RequestContext, text: &str) -> Result<Alert, PageError> {
+    let listed = pages::tld::reserved_names::search_result(ctx, text)?;
+    let mut line = listed.unwrap_or_else(|| Line::from(ctx.t("search-nothing")));
+    let name = registrable_name(ctx, text)?.map(|name| domain::unicode(&name));
+    let label = || idn::to_ascii(text).is_ok() && !text.is_empty() && !text.contains(['.', '@', ' ']);
+    if let Some(name) = name.or_else(|| label().then(|| text.to_owned()))
+        && crate::routes::can_open(ctx, "/domains/new")
+    {
+        line = line.and(Inline::link(
+            format!("/domains/new?names={}", percent_encode(&name)),
+            ctx.t("search-register"),
+        ));
+    }
+    Ok(Alert::new(Severity::Info, line))
 }
 
 fn hits_card(index: usize, mut group: HitGroup, limit: &RowLimit<'_>) -> Card {
