@@ -106,6 +106,8 @@ fn price_row(ctx: &RequestContext, line: &str) -> Option<String> {
         let Some((key, value)) = field.split_once(" = ") else { return field.to_owned() };
         match (key, Timestamp::parse(value)) {
             ("currency", _) => value.to_owned(),
+            ("group", _) => ctx.t_args("price-group", &[("name", value.into())]),
+            ("registrar", _) => ctx.t_args("price-registrar", &[("name", value.into())]),
             ("from", Some(at)) => ctx.t_args("from-day", &[("date", ctx.texts.date(at).into())]),
             ("until", Some(at)) => ctx.t_args("until", &[("date", ctx.texts.date(at).into())]),
             _ => {

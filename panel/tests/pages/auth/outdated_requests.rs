@@ -53,7 +53,9 @@ async fn a_second_request_for_a_tld_is_sent_again_and_keeps_the_first() {
     assert_lacks(&harness.get(APPROVER, "/approvals/1").await, &["currency = ", "[]", "begins later"]);
     assert_has(&harness.get(APPROVER, "/approvals/1").await, &["Registration", "excluding tax"]);
     assert_eq!(approve(&harness, 1).await.status, 303);
-    assert_lacks(&harness.get(APPROVER, "/approvals/1").await, &["currency = ", "[]", "create EUR"]);
+    let decided = harness.get(APPROVER, "/approvals/1").await;
+    assert_has(&decided, &["Prices added: EUR", "Registration 9.00"]);
+    assert_lacks(&decided, &["currency = ", "currency: ", "[]", "create EUR", "→ 1 row"]);
     assert_eq!(confirm(&harness, APPROVER, &shown_before).await.status, 422);
 
     let outdated = harness.get(APPROVER, "/approvals/2").await;

@@ -7,7 +7,7 @@ use crate::{
 };
 use registry::{
     Command, DAY_MS, Timestamp,
-    auth::{Role, approval},
+    auth::Role,
     billing::{
         AccountSet, Currency, Money,
         pricing::fee_check::{self, FeeClient, FeeCommand, FeeQuery},
@@ -142,10 +142,6 @@ async fn scheduled_prices_are_withdrawn() {
     };
 
     schedule("20.00").await;
-    let number = approval::newest(&harness.view(), None, 1).unwrap()[0].0;
-    let decided = user.get(&format!("/approvals/{number}")).await;
-    assert_has(&decided, &["Prices added: EUR", "from 1 Jun 2026", "Registration 20.00"]);
-    assert_lacks(&decided, &["rows →", "row →", "currency: "]);
     assert_eq!(values(&user.open(JUNE).await.unwrap())["create"], "20.00");
     apply(user, fill(user, JUNE, &[("withdraw", "yes")]).await).await;
     assert_eq!(harness.tld("shop").policy, before);
