@@ -94,6 +94,15 @@ pub(crate) fn sample_domains(db: &impl Read, tld: &DomainName) -> Result<BTreeSe
     Ok(keys.into_iter().map(|(.., name)| name).collect())
 }
 
+/// The domains of a TLD in any stage, as stored.
+pub(crate) fn domains_in(
+    db: &impl Read,
+    tld: &DomainName,
+) -> impl Iterator<Item = Result<DomainName, StorageError>> {
+    let keys = lowest(tld, ACTIVE, RegistrarId::NONE)..lowest(tld, u8::MAX, RegistrarId::NONE);
+    db.keys(&DOMAIN_GROUP, keys).map(|key| key.map(|(.., name)| name))
+}
+
 /// The domains of a TLD that are in their redemption period or pending delete, as stored.
 pub(crate) fn dropping_domains(
     db: &impl Read,

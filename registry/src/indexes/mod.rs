@@ -43,7 +43,7 @@ pub use case_queue::CaseRank;
 pub(crate) use case_queue::ranked_cases;
 pub(crate) use compare::compare;
 pub use domain_groups::{DomainGroup, DomainKey};
-pub(crate) use domain_groups::{active_by_expiry, dropping_domains, past_expiry, sample_domains};
+pub(crate) use domain_groups::{active_by_expiry, domains_in, dropping_domains, past_expiry, sample_domains};
 pub(crate) use host_renames::{Rename, host_renames};
 pub(crate) use ledger_sums::stored_sums;
 pub use ledger_sums::{LedgerGroup, LedgerSum, MonthSums, month_sums};

@@ -17,10 +17,13 @@ use crate::{
     tld::{self, ListChange, ListState, Policy},
     verification::Claims,
 };
+use std::collections::BTreeSet;
 use storage::{Key, RawKey, Read, StorageError, TableMeta, TrackedRow, TrackedRows, Tx};
 
 /// How many rows are derived for one entry at most.
 const STALE_MAX: usize = 30_000;
+/// Up to how many domains a TLD's rows are derived again after a change of its policy. Commands wait meanwhile.
+const TLD_DOMAINS_MAX: usize = 1000;
 
 type OnWrite = fn(&mut StaleKeys<'_>, &TrackedRow) -> Result<(), StorageError>;
 
@@ -67,8 +70,13 @@ pub(super) fn keys(
     after: &Deriver<'_>,
     tracked: &TrackedRows,
 ) -> Result<Option<Vec<StaleKey>>, StorageError> {
-    let mut stale =
-        StaleKeys { deriver: after, db: after.db, keys: Vec::with_capacity(8), is_too_large: false };
+    let mut stale = StaleKeys {
+        deriver: after,
+        db: after.db,
+        keys: Vec::with_capacity(8),
+        former_claims: Vec::new(),
+        is_too_large: false,
+    };
     for derivation in DERIVATIONS {
         let RowSource::Mapped { source, .. } = derivation.rows else { continue };
         for row in tracked.of(source) {
@@ -102,6 +110,8 @@ struct StaleKeys<'a> {
     deriver: &'a Deriver<'a>,
     db: &'a Tx,
     keys: Vec<StaleKey>,
+    /// What TLDs have published until this entry. `on_tld` runs before the triggers that need it.
+    former_claims: Vec<Claims>,
     is_too_large: bool,
 }
 
@@ -139,7 +149,9 @@ impl StaleKeys<'_> {
     }
 
     fn add_shared_rows(&mut self, id: ContactId) -> Result<(), StorageError> {
-        for claims in claim_sets(&self.deriver.tlds) {
+        let mut sets = claim_sets(&self.deriver.tlds);
+        sets.extend(&self.former_claims);
+        for claims in sets {
             self.add(PUBLIC_CONTACT.meta(), &(id, claims));
         }
         if let Some(source) = ContactSource::load(self.db, id)? {
@@ -171,6 +183,34 @@ impl StaleKeys<'_> {
             && source.is_named(Claims::ALL)
         {
             self.add_roid(source.identity.roid.as_deref());
+        }
+        Ok(())
+    }
+
+    /// Wherever the domains of a TLD show their registrants, or are suspended for them.
+    fn add_registrants_in(&mut self, tld: &DomainName) -> Result<(), StorageError> {
+        let db = self.db;
+        let names: Vec<DomainName> =
+            indexes::domains_in(db, tld).take(TLD_DOMAINS_MAX + 1).collect::<Result<_, _>>()?;
+        if names.len() > TLD_DOMAINS_MAX || !indexes::has_objects(db)? {
+            self.is_too_large = true;
+            return Ok(());
+        }
+
+        let mut registrants = BTreeSet::new();
+        for name in names {
+            let Some(id) = db.get(&DOMAIN, &name)?.and_then(|domain| domain.registrant) else { continue };
+            self.add(PUBLIC_DOMAIN.meta(), &name);
+            self.add(PUBLIC_CONTACT_LINK.meta(), &(id, name));
+            registrants.insert(id);
+        }
+        for id in registrants {
+            let contact = self.deriver.contact(id)?;
+            match &*contact {
+                LinkedContact::Shared => self.add_shared_rows(id)?,
+                LinkedContact::Inline(source) => self.add_roid(source.identity.roid.as_deref()),
+                LinkedContact::Missing => {}
+            }
         }
         Ok(())
     }
@@ -245,8 +285,12 @@ fn on_tld(stale: &mut StaleKeys<'_>, row: &TrackedRow) -> Result<(), StorageErro
     let name: DomainName = row.key()?;
     // A TLD begins and ends without domains.
     let (Some(old), Some(new)) = (row.old(&TLD)?, db.get(&TLD, &name)?) else { return Ok(()) };
-    stale.is_too_large |= old.policy.publish != new.policy.publish
-        || old.policy.verify.is_empty() != new.policy.verify.is_empty();
+    if old.policy.publish != new.policy.publish
+        || old.policy.verify.is_empty() != new.policy.verify.is_empty()
+    {
+        stale.former_claims.push(Claims::from(&old.policy.publish));
+        stale.add_registrants_in(&name)?;
+    }
 
     if old.policy.phases != new.policy.phases {
         stale.add_applications_of(new.id)?;

@@ -293,13 +293,54 @@ fn an_orphan_host_gets_the_sponsor_of_a_new_domain_at_once() {
 }
 
 #[test]
-fn a_new_publish_key_needs_a_snapshot_and_a_private_key_sends_no_row() {
+fn a_private_policy_key_sends_no_row() {
     let mut pair = Pair::new(Fixture::new());
     let private = change_policy(&pair.voter, "test", |policy| policy.authinfo_days = 7);
     assert_eq!(pair.done(&operator(), private), [PUBLIC_JOURNAL.meta().id]);
+}
 
+#[test]
+fn an_edge_follows_what_a_small_tld_publishes_and_whether_it_verifies() {
+    let fixture = with_publishing_tlds(PendingState::Out);
+    for handle in ["one", "two"] {
+        let data = person(handle, RegistrantKind::Legal, false);
+        fixture.done(&ALPHA, create_contact(contact_of(handle, &data)));
+    }
+    let shared = contact_id(&fixture, "one");
+    let mut pair = Pair::new(fixture);
+    share(&mut pair, [shared.0]);
+    for (domain, handle) in [("a.test", "one"), ("b.test", "two"), ("a.shop", "one")] {
+        pair.done(&ALPHA, create(DomainCreate { registrant: Some(handle.into()), ..thick(domain) }));
+    }
+
+    // The shared contact gets a form of its own, then that of `shop`, and then that of its other roles.
+    for claims in [&[Claim::Email][..], &[Claim::Name, Claim::Address][..], &[][..]] {
+        let publish = claims.iter().copied().collect();
+        let command = change_policy(&pair.voter, "test", |policy| policy.publish = publish);
+        assert!(pair.done(&operator(), command).contains(&PUBLIC_DOMAIN.meta().id));
+        pair.assert_same_rows();
+        pair.assert_same_answers();
+    }
+
+    let command = change_policy(&pair.voter, "test", |policy| policy.verify.clear());
+    assert!(pair.done(&operator(), command).contains(&PUBLIC_DOMAIN.meta().id));
+    pair.assert_same_rows();
+    pair.assert_same_answers();
+}
+
+#[test]
+fn a_new_publish_key_needs_a_snapshot_only_in_a_tld_of_over_1000_domains() {
+    let fixture = Fixture::new().with_contacts();
+    for number in 0..1000 {
+        fixture.done(&ALPHA, create(thick(&format!("n{number}.test"))));
+    }
+    let mut pair = Pair::new(fixture.with_domain("other.example"));
     let publish = change_policy(&pair.voter, "test", |policy| policy.publish = [Claim::Name].into());
-    assert_eq!(pair.run(&operator(), publish).1, EntryChanges::TooLarge);
+    pair.done(&operator(), publish);
+
+    pair.done(&ALPHA, create(thick("last.test")));
+    let withdraw = change_policy(&pair.voter, "test", |policy| policy.publish.clear());
+    assert_eq!(pair.run(&operator(), withdraw).1, EntryChanges::TooLarge);
 }
 
 #[test]
