@@ -49,10 +49,16 @@ pub(super) fn check(view: &View, seen: &Observations) -> Result<Vec<DoctorFindin
     let tlds = tld::all(view)?;
     for (id, registrar) in registrars {
         let handle = &registrar.handle;
-        found.extend(credentials(view, &registrar)?);
-        found.extend(password_only(view, &registrar)?);
         found.extend(growth_checks::client_certificate(&registrar, state_time(view)));
         found.extend(growth_checks::poll_queue(view, id, handle)?);
+
+        // Onboarding also opens its accounts, and nobody can log in as it until then.
+        if !has_password(view, handle)? {
+            found.push(not_onboarded(handle));
+            continue;
+        }
+        found.extend(locked_out(view, &registrar));
+        found.extend(password_only(view, &registrar)?);
 
         // TLDs with the same currency share an account, and so its finding.
         let mut accounts = BTreeMap::new();
@@ -179,20 +185,18 @@ fn with_bounces_remedy(
     Ok(finding.with_step(text!("if-only-reports-bounces")).with_command(command))
 }
 
-fn credentials(view: &View, registrar: &Registrar) -> Result<Option<DoctorFinding>, ApiError> {
-    let handle = &registrar.handle;
-    if !has_password(view, handle)? {
-        let finding = Credentials.failure(handle, text!("was-imported-no-password", handle));
-        return Ok(Some(
-            finding
-                .with_command(format!("namingo-admin registrar onboard {handle}"))
-                .with_form(RemedyForm::EppPassword(handle.to_string())),
-        ));
-    }
+fn not_onboarded(handle: &str) -> DoctorFinding {
+    Credentials
+        .failure(handle, text!("was-imported-no-password", handle))
+        .with_command(format!("namingo-admin registrar onboard {handle}"))
+        .with_form(RemedyForm::EppPassword(handle.into()))
+}
 
+fn locked_out(view: &View, registrar: &Registrar) -> Option<DoctorFinding> {
+    let handle = &registrar.handle;
     let is_locked_out =
         !registrar.certificates.is_empty() && !has_valid(&registrar.certificates, state_time(view));
-    Ok(is_locked_out.then(|| {
+    is_locked_out.then(|| {
         let step = text!(
             "ask-new-one-run",
             code = format!("namingo-admin registrar update {handle} --certificate FILE")
@@ -201,16 +205,13 @@ fn credentials(view: &View, registrar: &Registrar) -> Result<Option<DoctorFindin
             .failure(handle, text!("client-certificate-expired", handle))
             .with_step(step)
             .with_form(RemedyForm::EppAccess(handle.to_string()))
-    }))
+    })
 }
 
 fn password_only(view: &View, registrar: &Registrar) -> Result<Option<DoctorFinding>, ApiError> {
     let handle = &registrar.handle;
-    // A sandbox has nothing to steal, and `credentials` reports a registrar without a password.
-    if !registrar.is_open_to_password(view)?
-        || registry::repository::is_sandbox(view)?
-        || !has_password(view, handle)?
-    {
+    // A sandbox has nothing to steal.
+    if !registrar.is_open_to_password(view)? || registry::repository::is_sandbox(view)? {
         return Ok(None);
     }
 

@@ -78,6 +78,7 @@ fn findings_about_imports_and_users_go_with_their_remedies() {
     registry.admin(1, &["billing", "account", "alpha", "EUR"]);
     apply_remedy(&registry, "failure account:alpha/DKK", &[]);
     apply_remedy(&registry, "warning account:alpha/DKK", &[("AMOUNT", "100.00")]);
+    expect(&registry, &["failure credentials:omega", "no account:omega/DKK", "no login:omega"]);
     let onboarded = apply_remedy(&registry, "failure credentials:omega", &[]);
     expect(
         &registry,
