@@ -14,6 +14,7 @@ use tests::{
     api_client::ApiClient,
     epp_session::{Session, TestEppResponse},
     test_cluster::{TestCluster, das, http, whois},
+    text::assert_lacks,
 };
 
 /// Personal data that can't appear anywhere else by accident.
@@ -333,6 +334,23 @@ fn a_rotation_waits_for_every_node_that_seals() {
     }
     let output = registry.admin(3, &["keys", "list"]);
     assert!(output.contains("1,2,3") && !output.contains("did not report"), "{output}");
+}
+
+#[test]
+#[ignore = "system test: run with tests/run --all"]
+fn a_rotation_during_reencryption_is_no_failure() {
+    const LAST_EPOCH: usize = 12;
+    let mut registry = TestCluster::start(1, 0);
+    registry.wait_until("the first epoch", || epoch(&registry, 1).3 == "active");
+    let passwords = epoch(&registry, 1).1;
+
+    // So many, that some of them fall into a pass.
+    for _ in 1..LAST_EPOCH {
+        admin_args(&registry, &["keys", "rotate"]);
+    }
+    registry.wait_until("resealing", || epoch(&registry, LAST_EPOCH).1 == passwords);
+    assert!(registry.stop());
+    assert_lacks(&registry.log(), &["the object changed meanwhile"]);
 }
 
 /// Waits until the server has closed the connection.

@@ -15,14 +15,14 @@ use crate::{consensus::RaftNode, keys::FIRST_EPOCH};
 use config::BootstrapManifest;
 use job::{JobProgress, JobSpec};
 use registry::{
-    Command,
+    Actor, Command, Outcome,
     crypto::{keys, seal::Keys},
     key_rotation::{AuthInfoUnset, KeyActivate, KeyPropose, KeyRetired},
     repository,
 };
 use resend_links::UnsentLinks;
 use scan::{Batch, ReencryptGoal, ScanCursor, scan};
-use std::{sync::Arc, time::Duration};
+use std::{ops::ControlFlow, sync::Arc, time::Duration};
 use storage::Read;
 use tokio::time::sleep;
 
@@ -88,7 +88,7 @@ impl Jobs {
         self.key_ring.keys().seal_with(goal.current)?;
         self.resend_links(&goal, unsent, progress).await?;
 
-        let stats = self.run_pass(&goal, progress).await?;
+        let Some(stats) = self.run_pass(&goal, progress).await? else { return Ok(false) };
         if stats.changed > 0 {
             tracing::info!(
                 epoch = goal.current,
@@ -131,8 +131,12 @@ impl Jobs {
         self.execute(Command::KeyActivate(KeyActivate { epoch: FIRST_EPOCH, fingerprint })).await
     }
 
-    /// Goes through all objects once.
-    async fn run_pass(&self, goal: &ReencryptGoal, progress: &JobProgress) -> Result<PassStats, JobError> {
+    /// Goes through all objects once. `None` if another rotation has outdated the goal.
+    async fn run_pass(
+        &self,
+        goal: &ReencryptGoal,
+        progress: &JobProgress,
+    ) -> Result<Option<PassStats>, JobError> {
         let mut stats = PassStats::default();
         let mut cursor = Some(ScanCursor::Contacts { after: None });
         while let Some(at) = cursor {
@@ -143,23 +147,32 @@ impl Jobs {
             cursor = batch.next.clone();
             stats.changed += batch.object_count();
             stats.failures += batch.failures;
-            self.send(goal, batch).await?;
+            if self.send(goal, batch).await?.is_break() {
+                return Ok(None);
+            }
             progress.report();
             sleep(BATCH_PAUSE).await;
         }
-        Ok(stats)
+        Ok(Some(stats))
     }
 
-    async fn send(&self, goal: &ReencryptGoal, batch: Batch) -> Result<(), JobError> {
+    /// Breaks if the goal's epoch is no longer the current one.
+    async fn send(&self, goal: &ReencryptGoal, batch: Batch) -> Result<ControlFlow<()>, JobError> {
         let (reseal, unset) = batch.into_commands(goal.current);
         if let Some(reseal) = reseal {
-            self.execute(Command::Reseal(Box::new(reseal))).await?;
+            let command = Command::Reseal(Box::new(reseal));
+            let name = command.name();
+            match self.submit(command, Actor::System).await {
+                Ok(Outcome::Done(_)) => {}
+                Ok(Outcome::Superseded) => return Ok(ControlFlow::Break(())),
+                other => return Err(JobError::of_command(other).context(name)),
+            }
         }
         for (epoch, (domains, contacts)) in unset {
             self.execute(Command::AuthInfoUnset(Box::new(AuthInfoUnset { epoch, domains, contacts })))
                 .await?;
         }
-        Ok(())
+        Ok(ControlFlow::Continue(()))
     }
 }
 
