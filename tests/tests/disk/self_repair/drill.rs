@@ -1,6 +1,6 @@
 //! The drill `damaged-disk`.
 
-use super::{damage_domains, data_file, is_sound, wait_repaired};
+use super::{damage_domains, data_file, is_sound, stop_with_domain, wait_repaired};
 use std::{fs, os::unix::fs::MetadataExt};
 use storage::STATE_FILE;
 use tests::{full_disk_tmpfs::SmallDisk, test_cluster::TestCluster};
@@ -39,7 +39,7 @@ fn drill_damages_one_follower_and_only_if_that_is_safe() {
     assert!(!data_file(&registry, 2, "last-repair").exists(), "a drill doesn't use up the day's repair");
 
     // Without room for a second file the drill refuses, and a real repair gives up the damaged one.
-    registry.terminate_node(2);
+    stop_with_domain(&mut registry, 2);
     let Some(disk) = SmallDisk::mount(&registry, 2) else { return };
     registry.start_node(2);
     disk.fill();

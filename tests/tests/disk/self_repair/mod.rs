@@ -26,10 +26,22 @@ pub fn damage_domains(registry: &TestCluster, node: u64) {
     let path = data_file(registry, node, STATE_FILE);
     let bytes = fs::read(&path).unwrap();
     let pages = storage::pages_in_use(&bytes).unwrap();
-    let page =
-        pages.iter().rfind(|page| matches!(page.table.as_deref(), Some("domain" | "public_domain"))).unwrap();
+    let page = pages
+        .iter()
+        .rfind(|page| matches!(page.table.as_deref(), Some("domain" | "public_domain")))
+        .unwrap_or_else(|| panic!("node {node} has flushed no domain; its log:\n{}", registry.log()));
     let at = page.offset + page.used_bytes as u64 / 2;
     fs::File::options().write(true).open(path).unwrap().write_all_at(&[!bytes[at as usize]], at).unwrap();
+}
+
+/// Stops a node so that its state file has `quartz.example`. A kill wouldn't do, even after a repair: that brings a
+/// peer's last flush, which may be older than every domain.
+fn stop_with_domain(registry: &mut TestCluster, node: u64) {
+    registry.wait_until("the node has the domain", || {
+        das(registry.at(node, 7044), &["quartz.example".into()])
+            .is_ok_and(|statuses| statuses == ["registered"])
+    });
+    registry.terminate_node(node);
 }
 
 /// Whether the node is ready, and has verified its whole state file since it started.
@@ -63,9 +75,9 @@ fn a_damaged_node_repairs_itself_once_a_day() {
     registry.wait_until("node 1 leads", || {
         is_sound(&registry, 1) && registry.try_admin(1, &["cluster", "transfer-leader", "1"]).0
     });
+    stop_with_domain(&mut registry, 4);
     let file = fs::File::options().write(true).open(data_file(&registry, 1, STATE_FILE)).unwrap();
     file.set_len(4096).unwrap();
-    registry.terminate_node(4);
     damage_domains(&registry, 4);
     registry.spawn_node(4);
     wait_repaired(&registry, 4);
@@ -79,7 +91,10 @@ fn a_damaged_node_repairs_itself_once_a_day() {
     // A day later, the repair begins without peers, and survives a kill.
     let yesterday = SystemTime::now() - Duration::from_hours(25);
     fs::File::open(data_file(&registry, 1, "last-repair")).unwrap().set_modified(yesterday).unwrap();
-    registry.kill_all();
+    stop_with_domain(&mut registry, 1);
+    for node in 2..=4 {
+        registry.kill(node);
+    }
     damage_domains(&registry, 1);
     registry.spawn_node(1);
     registry.wait_until("node 1 says that it repairs", || {
@@ -92,7 +107,7 @@ fn a_damaged_node_repairs_itself_once_a_day() {
     registry.start_nodes(&[1, 2, 3].into());
     wait_repaired(&registry, 1);
 
-    registry.terminate_node(1);
+    stop_with_domain(&mut registry, 1);
     damage_domains(&registry, 1);
     for _ in 0..2 {
         let message = registry.start_failing_node(1);
@@ -112,7 +127,7 @@ fn voters_get_a_lost_or_damaged_state_file_back() {
             registry.session(node, "alpha").register(&format!("after{node}.example"));
         }
 
-        registry.terminate_node(2);
+        stop_with_domain(&mut registry, 2);
         damage_domains(&registry, 2);
         registry.spawn_node(2);
         wait_repaired(&registry, 2);
