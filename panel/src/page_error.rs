@@ -29,6 +29,8 @@ pub enum PageError {
     FormTooLarge(usize),
     /// The same form has changed something before.
     AlreadySent,
+    /// It can't be checked whether the same form has changed something before, so nothing was done.
+    MaybeSent,
     /// Too many requests at a time.
     Busy,
     /// The source has reached a rate limit, which ends in so many seconds.
@@ -123,7 +125,7 @@ impl PageError {
             PageError::Unauthenticated => 401,
             PageError::Forbidden | PageError::CrossSite => 403,
             PageError::NotFound | PageError::InvalidLink | PageError::InvalidUserLink => 404,
-            PageError::AlreadySent => 409,
+            PageError::AlreadySent | PageError::MaybeSent => 409,
             PageError::FormTooLarge(_) => 413,
             PageError::Invalid(_) | PageError::InvalidForm(_) | PageError::Refused(_) => 422,
             PageError::Busy | PageError::RateLimited(_) => 429,
@@ -136,6 +138,7 @@ impl PageError {
         let id = match self {
             PageError::InvalidForm(page) | PageError::StepUpRequired(page) => return Page::clone(page),
             PageError::AlreadySent => return Page::new("", ctx.t("form-already-sent")),
+            PageError::MaybeSent => "form-maybe-sent",
             PageError::Unauthenticated => "problem-log-in",
             PageError::NotFound => "problem-missing",
             PageError::InvalidLink => "problem-dead",

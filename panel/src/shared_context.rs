@@ -49,6 +49,8 @@ pub struct PanelMemory {
     /// Held while the checks run that the inbox has started.
     pub(crate) first_doctor_run: Arc<tokio::sync::Mutex<()>>,
     pub(crate) sent_forms: crate::forms::repeats::SentForms,
+    /// How much of the journal is searched for a form's earlier command. `None`: the default.
+    pub(crate) form_search_limit: Option<usize>,
     pub(crate) exports: ExportSlots,
     pub(crate) expiries: ExpiryCache,
     pub(crate) at_risk: crate::pages::domain::dependents::AtRiskCache,
@@ -68,6 +70,11 @@ impl PanelMemory {
     /// [`login_link`](crate::login_link).
     pub fn with_login_links(key: &str) -> PanelMemory {
         PanelMemory { login_key_hash: Some(registry::auth::token(key.as_bytes())), ..PanelMemory::default() }
+    }
+
+    /// For tests: the search for a form's earlier command gives up after so many journal rows and events.
+    pub fn with_form_search_limit(limit: usize) -> PanelMemory {
+        PanelMemory { form_search_limit: Some(limit), ..PanelMemory::default() }
     }
 }
 

@@ -4,14 +4,17 @@
 //! and the journal keeps it. The API's idempotency keys can't do this, because only registrars have them.
 
 use crate::{page_error::PageError, request_context::RequestContext};
-use registry::{Command, Freshness, MINUTE_MS, Outcome, SvTrid, Timestamp, engine::journal, view};
-use storage::{StorageError, View};
+use registry::{Command, Freshness, Outcome, SvTrid, Timestamp, engine::journal, view};
+use storage::View;
 use tokio::sync::Mutex;
 
 /// The node in a form's svTRID, which must be the same on all nodes. No node has this id.
 const NO_NODE: u64 = 0;
 /// How many journal rows and events are searched, from the moment at which the form was shown.
 const SEARCHED_MAX: usize = 100_000;
+/// The registry remembers the outcome of each command that it has executed in this time, so these rows need no search.
+/// Therefore a form that was just shown can be sent, however busy the registry is.
+const REMEMBERED_MS: i64 = journal::OUTCOME_RETENTION_MS - journal::EXPIRES_MS;
 
 /// The source of the svTRID of a form's first command.
 pub struct FormKey {
@@ -52,7 +55,8 @@ pub fn is_repeatable(command: &Command) -> bool {
 /// The svTRID for the next command of a request that has no review.
 ///
 /// # Errors
-/// [`PageError::AlreadySent`] if the request's form has changed something before.
+/// [`PageError::AlreadySent`] if the request's form has changed something before, and [`PageError::MaybeSent`] if the
+/// search can't tell.
 pub async fn next_svtrid(ctx: &RequestContext) -> Result<SvTrid, PageError> {
     let services = &ctx.panel.services;
     let Some(key) = &ctx.form_key else { return Ok(services.svtrids.next()) };
@@ -63,46 +67,54 @@ pub async fn next_svtrid(ctx: &RequestContext) -> Result<SvTrid, PageError> {
 
     let view = services.backend.view(Freshness::Linearizable).await?;
     let FormKey { first, shown_index, .. } = **key;
-    let search = net::blocking(move || next_attempt(&view, first, shown_index));
-    let svtrid = search.await.map_err(PageError::internal)??.ok_or(PageError::AlreadySent)?;
+    let searched_max = ctx.panel.memory.form_search_limit.unwrap_or(SEARCHED_MAX);
+    let search = net::blocking(move || next_attempt(&view, first, shown_index, searched_max));
+    let svtrid = search.await.map_err(PageError::internal)??;
     *is_taken = true;
     Ok(svtrid)
 }
 
-/// `None`: an earlier attempt has succeeded.
-fn next_attempt(view: &View, first: SvTrid, shown_index: u64) -> Result<Option<SvTrid>, StorageError> {
+fn next_attempt(
+    view: &View,
+    first: SvTrid,
+    shown_index: u64,
+    searched_max: usize,
+) -> Result<SvTrid, PageError> {
     let mut next = first;
-    let mut searched = 0;
-    for row in view::journal_after(view, shown_index) {
-        let row = row?;
-        // The overdue tasks that a command has run have its svTRID too.
-        if row.svtrid.node == first.node && row.svtrid.boot == first.boot && row.due.is_none() {
-            if matches!(row.outcome, Outcome::Done(_)) {
-                return Ok(None);
-            }
-            next.seq = row.svtrid.seq + 1;
-        }
-        searched += 1 + row.events.len();
-        if searched >= SEARCHED_MAX {
-            break;
-        }
-    }
-    if searched < SEARCHED_MAX && shown_index <= view::log_index(view) {
-        return Ok(Some(next));
-    }
-
-    // The search may have missed attempts. Counting from the start of this minute avoids the svTRIDs of those that are
-    // forgotten, and still gives two nodes the same one.
-    let now = view::state_time(view).0;
-    next.seq = next.seq.max((now - now % MINUTE_MS).unsigned_abs());
     for attempt in view::recent_svtrids(view, first) {
         let attempt = attempt?;
         if matches!(journal::remembered(view, &attempt)?, Some(Outcome::Done(_))) {
-            return Ok(None);
+            return Err(PageError::AlreadySent);
         }
-        next.seq = next.seq.max(attempt.seq + 1);
+        next.seq = attempt.seq + 1;
     }
-    Ok(Some(next))
+
+    // The form has no index, or is from a state that a restore has replaced.
+    if shown_index > view::log_index(view) {
+        return Err(PageError::MaybeSent);
+    }
+
+    let remembered_since = view::state_time(view).plus_ms(-REMEMBERED_MS);
+    let mut searched = 0;
+    for row in view::journal_after(view, shown_index) {
+        let row = row?;
+        if row.at >= remembered_since {
+            break;
+        }
+        if searched >= searched_max {
+            return Err(PageError::MaybeSent);
+        }
+        searched += 1 + row.events.len();
+
+        // The overdue tasks that a command has run have its svTRID too.
+        if row.svtrid.node == first.node && row.svtrid.boot == first.boot && row.due.is_none() {
+            if matches!(row.outcome, Outcome::Done(_)) {
+                return Err(PageError::AlreadySent);
+            }
+            next.seq = next.seq.max(row.svtrid.seq + 1);
+        }
+    }
+    Ok(next)
 }
 
 /// Whether another node was faster with the same form, so that a command from `issued` only got that one's outcome. A

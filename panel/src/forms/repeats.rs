@@ -2,7 +2,8 @@
 //!
 //! Each form that is shown has a random id. The node remembers the forms that have begun a command or an action, and leads
 //! a repeat to where the first one led. A node that doesn't know the form finds its command in the journal, by its
-//! [`FormKey`]. A review needs neither, because its ticket has an svTRID.
+//! [`FormKey`]. If the journal has grown too much for that, the user gets the form back, and decides. A review needs none
+//! of this, because its ticket has an svTRID.
 
 use super::{form_key::FormKey, typed_input};
 use crate::{
@@ -124,11 +125,19 @@ impl SentForm {
 
         let answer = match (route.handler)(RequestContext { form_key, ..ctx.clone() }).await {
             Err(PageError::AlreadySent) => Ok(PageResponse::Redirect(to)),
+            Err(PageError::MaybeSent) => Box::pin(ask_to_send_again(ctx, route)).await,
             answer => answer,
         };
         attempt.finish(&answer);
         answer
     }
+}
+
+/// Shows the form as it was typed. Like each form that is shown, it has a new id.
+async fn ask_to_send_again(ctx: &RequestContext, route: &Route) -> PageResult {
+    let page = typed_input::sent_form(ctx, route).await.ok_or(PageError::MaybeSent)?;
+    let warning = Alert::new(Severity::Warn, ctx.t("form-maybe-sent-text"));
+    Ok(PageResponse::InvalidForm(Box::new(page.alert(warning))))
 }
 
 /// Whether a form that has begun a command must not be sent again. One that was refused may be, and so may a download.

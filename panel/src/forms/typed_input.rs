@@ -45,9 +45,14 @@ fn path_of(url: &str) -> &str {
     url.split(['?', '#']).next().unwrap_or_default()
 }
 
-fn seal(ctx: &RequestContext, owner: &str, fallback: &str, bytes_max: usize) -> Option<String> {
+/// The request's fields, without files and lists of secrets.
+fn kept_fields(ctx: &RequestContext) -> Vec<(String, String)> {
     let is_kept = |name: &str| name != Field::SECRET_LIST && !file_upload::is_file(&ctx.form, name);
-    let fields: Vec<_> = ctx.form.0.iter().filter(|(name, _)| is_kept(name)).cloned().collect();
+    ctx.form.0.iter().filter(|(name, _)| is_kept(name)).cloned().collect()
+}
+
+fn seal(ctx: &RequestContext, owner: &str, fallback: &str, bytes_max: usize) -> Option<String> {
+    let fields = kept_fields(ctx);
     let bytes: usize = fields.iter().map(|(name, value)| name.len() + value.len() + 2).sum();
     if fields.is_empty() || bytes > bytes_max {
         return None;
@@ -150,6 +155,21 @@ pub async fn object_form(ctx: &RequestContext, fallback: &str) -> Option<Page> {
     let submission =
         Submission { url: ctx.url.clone(), fields, fallback: fallback.into(), at: ctx.state_time() };
     restore(&RequestContext { query, ..ctx.clone() }, &submission).await.map(|(_, page)| page)
+}
+
+/// The page with the form that sent this request to `route`, filled in.
+pub async fn sent_form(ctx: &RequestContext, route: &Route) -> Option<Page> {
+    if !ctx.is_public {
+        let fallback = nearest_page(&ctx.url).into();
+        let submission =
+            Submission { url: ctx.url.clone(), fields: kept_fields(ctx), fallback, at: ctx.state_time() };
+        return restore(ctx, &submission).await.map(|(_, page)| page);
+    }
+
+    // A public form is sent to its own page, and its fields take their values from the request.
+    let page_route = routes::all().iter().find(|it| it.method == Method::Get && it.path == route.path)?;
+    let Ok(PageResponse::Page(page)) = (page_route.handler)(ctx.clone()).await else { return None };
+    Some(*page)
 }
 
 /// The page with the submitted form, filled in.

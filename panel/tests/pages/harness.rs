@@ -257,7 +257,11 @@ impl Harness {
 
     /// The panel forgets all that it has in memory, so it is like that of another node.
     pub fn restart_panel(&mut self) {
-        self.app = app(self.services.clone(), PanelMemory::default());
+        self.restart_panel_with(PanelMemory::default());
+    }
+
+    pub fn restart_panel_with(&mut self, memory: PanelMemory) {
+        self.app = app(self.services.clone(), memory);
     }
 
     /// From now on the node's own view stays as it is.

@@ -1,8 +1,10 @@
 //! A form without a review does its work once. The crawler of the demonstration sends all the others twice.
 
 use crate::harness::{Harness, TestResponse, assert_has, hidden_field};
-use registry::{CommandKind, DAY_MS, MINUTE_MS, cases, view};
-use std::collections::BTreeSet;
+use panel::PanelMemory;
+use registry::{DAY_MS, MINUTE_MS, cases, view};
+
+const SEARCH_LIMIT: usize = 3;
 
 async fn new_id(harness: &Harness) -> String {
     hidden_field(&harness.get("", "/abuse").await, "once")
@@ -11,6 +13,32 @@ async fn new_id(harness: &Harness) -> String {
 async fn report(harness: &Harness, id: &str, text: &str) -> TestResponse {
     let fields = [("urls", "alpha-name.test"), ("category", "spam"), ("text", text), ("once", id)];
     Box::pin(harness.post("", "/abuse", &fields)).await
+}
+
+struct CaseForm {
+    path: &'static str,
+    media_type: &'static str,
+    body: String,
+}
+
+impl CaseForm {
+    async fn send(&self, harness: &Harness) -> TestResponse {
+        let headers = [("sec-fetch-site", "same-origin"), ("content-type", self.media_type)];
+        Box::pin(harness.request("abuse", "POST", self.path, self.body.clone(), &headers)).await
+    }
+}
+
+/// A file and a note for the first case.
+fn case_forms(id: &str) -> [CaseForm; 2] {
+    let upload = format!(
+        "--b\r\nContent-Disposition: form-data; name=\"once\"\r\n\r\n{id}\r\n\
+         --b\r\nContent-Disposition: form-data; name=\"file\"; filename=\"a.txt\"\r\n\r\nEvidence\r\n--b--"
+    );
+    let note = format!("form=comment&text=Called&once={id}");
+    [
+        CaseForm { path: "/cases/1/files", media_type: "multipart/form-data; boundary=b", body: upload },
+        CaseForm { path: "/cases/1/comment", media_type: "application/x-www-form-urlencoded", body: note },
+    ]
 }
 
 fn case_count(harness: &Harness) -> usize {
@@ -64,22 +92,14 @@ async fn another_node_adds_no_second_note_or_file_after_a_lost_response() {
     let id = new_id(&harness).await;
     assert_eq!(report(&harness, &id, "Spam").await.status, 200);
 
-    let upload = format!(
-        "--b\r\nContent-Disposition: form-data; name=\"once\"\r\n\r\n{id}\r\n\
-         --b\r\nContent-Disposition: form-data; name=\"file\"; filename=\"a.txt\"\r\n\r\nEvidence\r\n--b--"
-    );
-    let forms = [
-        ("/cases/1/files", "multipart/form-data; boundary=b", upload),
-        ("/cases/1/comment", "application/x-www-form-urlencoded", format!("text=Called&once={id}")),
-    ];
-    for (path, media_type, body) in forms {
-        let headers = [("sec-fetch-site", "same-origin"), ("content-type", media_type)];
-        let first = harness.request("abuse", "POST", path, body.clone(), &headers).await;
+    for form in case_forms(&id) {
+        let path = form.path;
+        let first = form.send(&harness).await;
         assert!(first.location.contains("done="), "{path}: {}", first.text);
 
         harness.restart_panel();
         let rows = journal_length(&harness);
-        let second = harness.request("abuse", "POST", path, body, &headers).await;
+        let second = form.send(&harness).await;
         assert!(second.location.ends_with("already-sent=yes"), "{path}: {}", second.location);
         assert_eq!(journal_length(&harness), rows, "{path}");
     }
@@ -100,25 +120,54 @@ async fn the_same_form_from_another_user_is_no_repeat() {
     }
 }
 
+/// Writes more rows than are searched, and lets time pass. The next request reaches another node.
+fn keep_busy(harness: &mut Harness, minutes: i64) {
+    for _ in 0..=SEARCH_LIMIT {
+        harness.operate(Harness::create_domain(&format!("busy{}.example", harness.index()), "alpha"));
+    }
+    harness.advance(minutes * MINUTE_MS);
+    harness.restart_panel_with(PanelMemory::with_form_search_limit(SEARCH_LIMIT));
+}
+
 #[tokio::test]
 #[ignore = "slow: run with tests/run --all"]
-async fn an_attempt_that_the_search_misses_keeps_its_svtrid_to_itself() {
+async fn a_repeat_beyond_the_search_does_nothing_and_shows_the_form_again() {
     let mut harness = Harness::new();
-    let start = harness.index();
-    // Without a log index in the id, only recent attempts are found.
-    for _ in 0..2 {
-        assert_eq!(report(&harness, "id", "Spam").await.status, 200);
-        harness.advance(MINUTE_MS);
-        harness.restart_panel();
-        assert_eq!(report(&harness, "id", "Spam").await.location, "/abuse?already-sent=yes");
-        harness.advance(DAY_MS);
-        harness.restart_panel();
-    }
+    let id = new_id(&harness).await;
+    keep_busy(&mut harness, 1);
+    assert_eq!(report(&harness, &id, "Spam").await.status, 200);
 
-    let view = harness.view();
-    let rows = view::journal_after(&view, start).map(Result::unwrap);
-    let reports = rows.filter(|row| row.command_kind() == Some(CommandKind::DomainCaseOpen));
-    assert_eq!(reports.map(|row| row.svtrid).collect::<BTreeSet<_>>().len(), 2);
+    // The search doesn't reach the command, but its outcome is still remembered.
+    keep_busy(&mut harness, 2);
+    assert_eq!(report(&harness, &id, "Spam").await.location, "/abuse?already-sent=yes");
+
+    keep_busy(&mut harness, 10);
+    let rows = journal_length(&harness);
+    for id in [id.as_str(), "no-index"] {
+        let page = report(&harness, id, "Spam").await;
+        assert_eq!(page.status, 422);
+        assert_has(&page, &["sent this form before", "Spam</textarea>"]);
+    }
+    assert_eq!(journal_length(&harness), rows);
+}
+
+#[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
+async fn an_old_form_is_sent_on_the_second_try_while_the_registry_stays_busy() {
+    let mut harness = Harness::new();
+    assert_eq!(report(&harness, &new_id(&harness).await, "Spam").await.status, 200);
+
+    for (number, kept) in ["type=\"file\"", "Called</textarea>"].into_iter().enumerate() {
+        let id = new_id(&harness).await;
+        keep_busy(&mut harness, 5);
+        let page = case_forms(&id)[number].send(&harness).await;
+        assert_eq!(page.status, 422, "{}", page.text);
+        assert_has(&page, &["sent this form before", kept]);
+
+        keep_busy(&mut harness, 1);
+        let sent = case_forms(&hidden_field(&page, "once"))[number].send(&harness).await;
+        assert!(sent.location.contains("done="), "{sent:?}");
+    }
 }
 
 #[tokio::test]
