@@ -226,19 +226,7 @@ impl RequestContext {
 
     /// Executes a command without a preview.
     pub async fn submit(&self, command: Command, by: Actor) -> Result<Result<Reply, Refusal>, PageError> {
-        let services = &self.panel.services;
-        let svtrid = if form_key::is_repeatable(&command) {
-            services.svtrids.next()
-        } else {
-            Box::pin(form_key::next_svtrid(self)).await?
-        };
-
-        let issued = services.backend.now();
-        let outcome = self.send(command, by, svtrid).await?;
-        if matches!(outcome, Outcome::Done(_)) && form_key::is_overtaken(self, svtrid, issued).await {
-            return Err(PageError::AlreadySent);
-        }
-        match outcome {
+        match form_key::send(self, command, by).await?.outcome {
             Outcome::Done(reply) => Ok(Ok(reply)),
             Outcome::Refused(refusal) => Ok(Err(refusal)),
             Outcome::Internal | Outcome::Expired | Outcome::Superseded => Err(PageError::Busy),

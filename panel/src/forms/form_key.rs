@@ -4,7 +4,7 @@
 //! and the journal keeps it. The API's idempotency keys can't do this, because only registrars have them.
 
 use crate::{page_error::PageError, request_context::RequestContext};
-use registry::{Command, Freshness, Outcome, SvTrid, Timestamp, engine::journal, view};
+use registry::{Actor, Command, Freshness, Outcome, SvTrid, Timestamp, Unavailable, engine::journal, view};
 use storage::View;
 use tokio::sync::Mutex;
 
@@ -36,7 +36,7 @@ impl FormKey {
 /// Whether a command may run again for the same form. A sign-in uses up its second factor, and each view of personal data
 /// needs its own record. Messages and a registrant's contacts get a command each, so a form that failed halfway must be able
 /// to do the rest.
-pub fn is_repeatable(command: &Command) -> bool {
+fn is_repeatable(command: &Command) -> bool {
     matches!(
         command,
         Command::SessionBegin(_)
@@ -52,12 +52,50 @@ pub fn is_repeatable(command: &Command) -> bool {
     )
 }
 
-/// The svTRID for the next command of a request that has no review.
+/// A command that the registry has answered.
+pub struct SentCommand {
+    pub svtrid: SvTrid,
+    pub outcome: Outcome,
+}
+
+/// Sends a command of a request that has no review.
 ///
 /// # Errors
-/// [`PageError::AlreadySent`] if the request's form has changed something before, and [`PageError::MaybeSent`] if the
-/// search can't tell.
-pub async fn next_svtrid(ctx: &RequestContext) -> Result<SvTrid, PageError> {
+/// As [`run_once`].
+pub async fn send(ctx: &RequestContext, command: Command, by: Actor) -> Result<SentCommand, PageError> {
+    let may_repeat = is_repeatable(&command);
+    let work = move |svtrid: SvTrid| async move {
+        let outcome = ctx.send(command, by, svtrid).await?;
+        Ok::<_, PageError>(SentCommand { svtrid, outcome })
+    };
+    if may_repeat {
+        Box::pin(work(ctx.panel.services.svtrids.next())).await
+    } else {
+        Box::pin(run_once(ctx, work)).await
+    }
+}
+
+/// Runs work that gives its first command the svTRID that it gets.
+///
+/// # Errors
+/// - [`PageError::AlreadySent`]: the request's form has changed something before, or at the same time at another node.
+/// - [`PageError::MaybeSent`]: the search can't tell, so the work was not begun.
+/// - [`Unavailable::Unknown`]: it can't be read which node's command was executed.
+pub async fn run_once<T, F>(ctx: &RequestContext, work: impl FnOnce(SvTrid) -> F) -> Result<T, PageError>
+where
+    F: Future<Output = Result<T, PageError>>,
+{
+    let svtrid = next_svtrid(ctx).await?;
+    let began = ctx.panel.services.backend.now();
+    let result = work(svtrid).await?;
+    if svtrid.node == NO_NODE && is_overtaken(ctx, svtrid, began).await? {
+        return Err(PageError::AlreadySent);
+    }
+    Ok(result)
+}
+
+/// Only a form's first command gets its key.
+async fn next_svtrid(ctx: &RequestContext) -> Result<SvTrid, PageError> {
     let services = &ctx.panel.services;
     let Some(key) = &ctx.form_key else { return Ok(services.svtrids.next()) };
     let mut is_taken = key.is_taken.lock().await;
@@ -117,12 +155,14 @@ fn next_attempt(
     Ok(next)
 }
 
-/// Whether another node was faster with the same form, so that a command from `issued` only got that one's outcome. A
-/// secret in the command was then not stored.
-pub async fn is_overtaken(ctx: &RequestContext, svtrid: SvTrid, issued: Timestamp) -> bool {
-    if svtrid.node != NO_NODE {
-        return false;
-    }
-    let Ok(view) = ctx.panel.services.backend.view(Freshness::After(svtrid)).await else { return false };
-    matches!(journal::remembered_row(&view, &svtrid), Ok(Some(row)) if row.issued < issued)
+/// Whether another node was faster with the same form, so that the work since `began` only got that one's outcome. A
+/// secret in its command was then not stored.
+async fn is_overtaken(ctx: &RequestContext, svtrid: SvTrid, began: Timestamp) -> Result<bool, Unavailable> {
+    let backend = &ctx.panel.services.backend;
+    let own_time = began..=backend.now();
+    let view = backend.view(Freshness::After(svtrid)).await.map_err(|_| Unavailable::Unknown { svtrid })?;
+    let row = journal::remembered_row(&view, &svtrid).map_err(|_| Unavailable::Unknown { svtrid })?;
+
+    // There is no row if the work was refused before it reached the log.
+    Ok(row.is_some_and(|row| matches!(row.outcome, Outcome::Done(_)) && !own_time.contains(&row.issued)))
 }

@@ -283,9 +283,9 @@ pub async fn execute(ctx: &RequestContext, request: impl Mutation, to: &str, for
         return refused(forms::edit::unchanged_alert(ctx));
     }
 
-    let svtrid = forms::form_key::next_svtrid(ctx).await?;
-    match ctx.send(prepared.command, by, svtrid).await? {
-        Outcome::Done(_) => Ok(redirect_when_visible(ctx, to, svtrid).await),
+    let sent = forms::form_key::send(ctx, prepared.command, by).await?;
+    match sent.outcome {
+        Outcome::Done(_) => Ok(redirect_when_visible(ctx, to, sent.svtrid).await),
         Outcome::Refused(refusal) => refused(refusal_alert(ctx, &refusal)),
         failed => refused(Alert::new(Severity::Error, failure_message(ctx, &failed))),
     }

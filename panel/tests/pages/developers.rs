@@ -1,12 +1,13 @@
 //! A registrar manages its API tokens and webhooks. No job runs here, so no endpoint is ever called.
 
-use crate::harness::{Harness, TestResponse, assert_has};
+use crate::harness::{Harness, TestResponse, assert_has, assert_lacks};
 use registry::{
     Actor, Command,
     auth::{Permission, STEP_UP_MS, api_token},
     repository::{self, RepositorySettings, SettingsSet},
     webhook::{self, AttemptReport, AttemptResult, WebhookRecord, event},
 };
+use std::sync::atomic::Ordering;
 
 const OWNER: &str = "alpha-owner";
 
@@ -80,6 +81,27 @@ async fn a_form_that_the_registry_has_refused_can_be_sent_again_until_it_succeed
 
     harness.restart_panel();
     assert_eq!(harness.post(OWNER, new, &fields).await.location, "/webhooks?already-sent=yes");
+}
+
+#[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
+async fn the_loser_of_a_race_shows_no_secret_even_if_it_cant_read_who_won() {
+    let mut harness = harness();
+    let new = "/developers/webhooks";
+    let id = format!("id.{}", harness.index());
+    let fields = [("url", "https://hooks.example/"), ("once", id.as_str())];
+    let before = harness.view();
+    assert_has(&harness.post(OWNER, new, &fields).await, &["whsec_"]);
+
+    harness.race_from(before.clone());
+    assert_eq!(harness.post(OWNER, new, &fields).await.location, "/webhooks?already-sent=yes");
+
+    harness.race_from(before);
+    harness.read_faults.fails_after.store(true, Ordering::Relaxed);
+    let unknown = harness.post(OWNER, new, &fields).await;
+    assert_has(&unknown, &["may have been saved"]);
+    assert_lacks(&unknown, &["whsec_"]);
+    assert_eq!(webhook::all(&harness.view()).unwrap().len(), 1);
 }
 
 #[tokio::test]

@@ -1,7 +1,7 @@
 //! The panel over a registry in memory: three TLDs, one of which verifies registrants, the registrars alpha and beta
 //! with a domain, a host and a contact each, and a logged-in user of every role.
 
-use crate::replica::Replica;
+use crate::replica::{ReadFaults, Replica};
 use axum::{Router, body::to_bytes, http::Request};
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
 use command_log::{CommandPage, CommandSearch};
@@ -79,6 +79,7 @@ pub struct Harness {
     responses_left: Arc<AtomicI64>,
     overtaking: Arc<Mutex<Option<(Command, SvTrid)>>>,
     pub is_clock_wrong: Arc<AtomicBool>,
+    pub read_faults: Arc<ReadFaults>,
 }
 
 #[derive(Debug)]
@@ -214,12 +215,14 @@ impl Harness {
         let overtaking = Arc::new(Mutex::new(None));
         let responses_left = Arc::new(AtomicI64::new(i64::MAX));
         let is_clock_wrong = Arc::new(AtomicBool::new(false));
+        let read_faults = Arc::new(ReadFaults::default());
         let replica = Replica {
             backend: backend.clone(),
             stale: stale.clone(),
             responses_left: responses_left.clone(),
             overtaking: overtaking.clone(),
             is_clock_wrong: is_clock_wrong.clone(),
+            read_faults: read_faults.clone(),
         };
         let mut services =
             Services::new(replica, Arc::new(node), keys.clone(), REPOSITORY.into(), trids.clone());
@@ -241,6 +244,7 @@ impl Harness {
             responses_left,
             overtaking,
             is_clock_wrong,
+            read_faults,
         };
         let level = if options.is_upgrading { feature_level::OLDEST_SERVED } else { feature_level::NEWEST };
         harness.operate(Command::LevelRaise(LevelRaise { to: level }));
@@ -262,6 +266,13 @@ impl Harness {
 
     pub fn restart_panel_with(&mut self, memory: PanelMemory) {
         self.app = app(self.services.clone(), memory);
+    }
+
+    /// The next request reaches another node, a moment later. It reads `state`, so it races with all commands since.
+    pub fn race_from(&mut self, state: View) {
+        self.advance(1);
+        self.restart_panel();
+        *self.read_faults.state_before.lock() = Some(state);
     }
 
     /// From now on the node's own view stays as it is.

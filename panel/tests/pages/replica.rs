@@ -10,6 +10,15 @@ use std::sync::{
 };
 use storage::View;
 
+/// Faults around the panel's next command.
+#[derive(Default)]
+pub struct ReadFaults {
+    /// All reads get this state until then, so what another node has done since is still on its way.
+    pub state_before: Mutex<Option<View>>,
+    /// The state that includes the command can't be read.
+    pub fails_after: AtomicBool,
+}
+
 /// The state of a node that can fall behind.
 #[derive(Clone)]
 pub struct Replica {
@@ -18,6 +27,7 @@ pub struct Replica {
     pub responses_left: Arc<AtomicI64>,
     pub overtaking: Arc<Mutex<Option<(Command, SvTrid)>>>,
     pub is_clock_wrong: Arc<AtomicBool>,
+    pub read_faults: Arc<ReadFaults>,
 }
 
 impl Backend for Replica {
@@ -30,7 +40,14 @@ impl Backend for Replica {
     }
 
     async fn view(&self, freshness: Freshness) -> Result<View, Unavailable> {
+        let before = self.read_faults.state_before.lock().clone();
+        if let Some(view) = before {
+            return Ok(view);
+        }
         match (freshness, self.stale.get()) {
+            (Freshness::After(_), _) if self.read_faults.fails_after.load(Ordering::Relaxed) => {
+                Err(Unavailable::NoLeader)
+            }
             (Freshness::Local, Some(view)) => Ok(view.clone()),
             _ => Backend::view(&self.backend, freshness).await,
         }
@@ -48,8 +65,12 @@ impl Backend for Replica {
             Backend::submit(&self.backend, command, Actor::operator("test"), svtrid).await?;
         }
 
-        let is_lost = !matches!(command, Command::SessionTouch(_))
-            && self.responses_left.fetch_sub(1, Ordering::Relaxed) <= 0;
+        let is_background = matches!(command, Command::SessionTouch(_));
+        if !is_background {
+            *self.read_faults.state_before.lock() = None;
+        }
+
+        let is_lost = !is_background && self.responses_left.fetch_sub(1, Ordering::Relaxed) <= 0;
         let outcome = Backend::submit_for(&self.backend, command, by, svtrid, client).await;
         if is_lost { Err(Unavailable::Unknown { svtrid }) } else { outcome }
     }

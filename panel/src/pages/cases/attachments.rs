@@ -14,7 +14,7 @@ use operations::{
     Query, Workflow,
     cases::{AttachCaseFile, AttachmentView, CaseFile, DomainCaseDetails, DownloadCaseFile, EraseCaseFile},
 };
-use registry::cases;
+use registry::{SvTrid, cases};
 
 form! {
     struct UploadForm {
@@ -83,11 +83,13 @@ pub async fn upload(ctx: RequestContext) -> PageResult {
 
     let content = UploadForm::parse(&ctx)?.file;
     let request = AttachCaseFile { number, file: CaseFile { name: name.into(), content } };
-    let svtrid = form_key::next_svtrid(&ctx).await?;
-    let context = ctx.operation_context()?.with_first_svtrid(svtrid);
-    // A task of its own finishes the upload even if the browser goes away.
-    let task = tokio::spawn(async move { request.execute(&context).await });
-    match task.await.map_err(PageError::internal)? {
+    let context = ctx.operation_context()?;
+    let attach = move |svtrid: SvTrid| async move {
+        let context = context.with_first_svtrid(svtrid);
+        // A task of its own finishes the upload even if the browser goes away.
+        tokio::spawn(async move { request.execute(&context).await }).await.map_err(PageError::internal)
+    };
+    match Box::pin(form_key::run_once(&ctx, attach)).await? {
         Ok(attached) => Ok(preview::redirect_when_visible(&ctx, &path(number), attached.svtrid).await),
         Err(error) => Ok(PageResponse::InvalidForm(Box::new(form.alert(preview::error_alert(&ctx, error)?)))),
     }

@@ -107,6 +107,24 @@ async fn another_node_adds_no_second_note_or_file_after_a_lost_response() {
 
 #[tokio::test]
 #[ignore = "slow: run with tests/run --all"]
+async fn the_loser_of_a_race_adds_no_note_or_file_and_says_so() {
+    let mut harness = Harness::new();
+    let id = new_id(&harness).await;
+    assert_eq!(report(&harness, &id, "Spam").await.status, 200);
+
+    for form in case_forms(&id) {
+        let before = harness.view();
+        assert!(form.send(&harness).await.location.contains("done="), "{}", form.path);
+
+        harness.race_from(before);
+        let loser = form.send(&harness).await;
+        assert!(loser.location.ends_with("already-sent=yes"), "{}: {loser:?}", form.path);
+    }
+    assert_eq!(cases::by_number(&harness.view(), 1).unwrap().unwrap().attachments.len(), 1);
+}
+
+#[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_same_form_from_another_user_is_no_repeat() {
     let harness = Harness::new();
     let id = new_id(&harness).await;

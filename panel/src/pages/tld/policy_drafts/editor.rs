@@ -238,8 +238,7 @@ impl DraftEditor {
 
         let by = ctx.current_user()?.user.actor("");
         let command = save.prepare(&ctx.operation_context()?).await?.command;
-        let svtrid = form_key::next_svtrid(ctx).await?;
-        match ctx.send(command, by, svtrid).await? {
+        match form_key::send(ctx, command, by).await?.outcome {
             Outcome::Done(RegistryReply::DraftSaved { number }) => {
                 // This node must catch up before the redirect, or the next page might not find the draft.
                 ctx.latest_view().await;
