@@ -1,6 +1,6 @@
 //! The page of the cluster: drills, backups, jobs and elections.
 
-use crate::harness::{Harness, assert_has, assert_lacks};
+use crate::harness::{Harness, assert_has, assert_lacks, hidden_field};
 use operations::cluster::{
     ConsensusReport, DiskState, MemberState, MemberStatus, NodeHealth, WriteStallCause, WriteStallReport,
 };
@@ -40,6 +40,33 @@ async fn a_leader_transfer_leads_to_a_page_that_can_be_reloaded() {
     // The fake cluster keeps its leader, and the page names no other.
     assert_lacks(&harness.get("operator", "/cluster?moved=2").await, &["is now the leader"]);
     assert_has(&harness.get("operator", "/cluster?moved=1").await, &["is now the leader"]);
+}
+
+#[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
+async fn a_leader_transfer_does_nothing_in_a_later_term_than_its_form() {
+    let voters = vec![fake_node::voter(1), fake_node::voter(2)];
+    let harness = Harness::with_cluster(&fake_node::cluster_status("test", 2, voters));
+    let path = "/cluster/leader";
+    assert_eq!(hidden_field(&harness.get("operator", path).await, "term"), "2");
+    assert_eq!(harness.post("operator", path, &[("term", "2")]).await.location, "/cluster?moved=2");
+    assert_has(&harness.post("operator", path, &[("term", "1")]).await, &["A leader was elected after"]);
+}
+
+#[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
+async fn a_form_starts_no_second_drill_but_a_new_form_does() {
+    let harness = Harness::new();
+    let open =
+        async || hidden_field(&harness.get("operator", "/cluster/drill?kind=restore").await, "last_drill");
+    let start = async |last_drill: &str| {
+        harness.post("operator", "/cluster/drill", &[("kind", "restore"), ("last_drill", last_drill)]).await
+    };
+
+    let shown = open().await;
+    assert_eq!(start(&shown).await.location, "/cluster");
+    assert_has(&start(&shown).await, &["A drill began after"]);
+    assert_eq!(start(&open().await).await.location, "/cluster");
 }
 
 #[tokio::test]

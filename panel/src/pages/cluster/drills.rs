@@ -1,9 +1,11 @@
 //! Starts drills: deliberate faults. Each begins with a preview.
 
+use super::drill_result;
 use crate::{
     auth::login,
     components::{Block, Button, Card, Form, Line, Page, Section},
     forms::{Text, form},
+    page_error::PageError,
     page_response::{PageResponse, PageResult},
     request_context::RequestContext,
 };
@@ -33,8 +35,9 @@ form! {
 }
 
 form! {
-    struct StartForm(ctx, kind: DrillKind) {
+    struct StartForm(ctx, kind: DrillKind, last_drill: i64) {
         kind: Text => hidden(kind),
+        last_drill: Text => hidden(last_drill),
     }
 }
 
@@ -54,6 +57,11 @@ pub fn start_form(ctx: &RequestContext, voters: u64) -> Option<Card> {
     Some(card.section(Form { uses_get: true, ..form }))
 }
 
+/// When the newest drill began, in milliseconds; 0 if there was none.
+fn last_began(ctx: &RequestContext) -> Result<i64, PageError> {
+    Ok(drill_result::newest(ctx)?.first().map_or(0, |(began, _)| began.0))
+}
+
 /// Describes a drill before it starts.
 pub async fn show_preview(ctx: RequestContext) -> PageResult {
     let Ok(kind) = ctx.query.get("kind").parse::<DrillKind>() else {
@@ -68,8 +76,8 @@ pub async fn show_preview(ctx: RequestContext) -> PageResult {
         (ctx.t("drill-watched"), node),
         (ctx.t("drill-before"), ctx.t("drill-before-text")),
     ];
-    let form =
-        Form::new("/cluster/drill", StartForm::fields(&ctx, kind), ctx.t("drill-start")).destructive(true);
+    let fields = StartForm::fields(&ctx, kind, last_began(&ctx)?);
+    let form = Form::new("/cluster/drill", fields, ctx.t("drill-start")).destructive(true);
     Ok(manual_preview(&ctx, ctx.t(&format!("drill-{kind}")), rules, form).into())
 }
 
@@ -84,10 +92,22 @@ pub fn manual_preview(ctx: &RequestContext, title: String, rules: Vec<(String, S
 }
 
 pub async fn start(ctx: RequestContext) -> PageResult {
-    let Ok(kind) = StartForm::parse(&ctx)?.kind.parse::<DrillKind>() else {
+    let StartForm { kind, last_drill } = StartForm::parse(&ctx)?;
+    let Ok(kind) = kind.parse::<DrillKind>() else {
         return Ok(PageResponse::Redirect("/cluster".into()));
     };
     login::require_step_up(&ctx, &format!("/cluster/drill?kind={kind}"))?;
+    let page = Page::new("cluster", ctx.t(&format!("drill-{kind}")))
+        .breadcrumb("/cluster", ctx.t("menu-cluster"))
+        .button(Button::new("/cluster", ctx.t("back")));
+
+    // A drill is no command, so only its record shows that this form may have started one at another node.
+    let latest = RequestContext { view: ctx.latest_view().await, ..ctx.clone() };
+    let began = last_began(&latest)?;
+    if last_drill.parse::<i64>().is_ok_and(|shown| shown < began) {
+        return Ok(PageResponse::form_error(page, ctx.t("drill-started-since")));
+    }
+
     let by = ctx.operation_context()?.actor().clone();
     match ctx.log.action(ctx.panel.services.control.start_drill(kind, by)).await {
         Ok(_) => {
@@ -95,9 +115,6 @@ pub async fn start(ctx: RequestContext) -> PageResult {
             Ok(PageResponse::Redirect("/cluster".into()))
         }
         Err(message) => {
-            let page = Page::new("cluster", ctx.t(&format!("drill-{kind}")))
-                .breadcrumb("/cluster", ctx.t("menu-cluster"))
-                .button(Button::new("/cluster", ctx.t("back")));
             let text = ctx.t_args("drill-not-begun", &[("why", message.to_string().into())]);
             Ok(PageResponse::form_error(page, text))
         }

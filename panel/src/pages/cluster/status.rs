@@ -7,6 +7,7 @@ use crate::{
         Alert, Block, Button, Card, Cell, Column, Form, Inline, Line, Page, Property, Section, Severity,
         Shape, Stat, Table,
     },
+    forms::{Text, form},
     i18n::format_count,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
@@ -27,6 +28,12 @@ use registry::{
 const LAG_WARNING_MS: i64 = 3000;
 /// Backups are made at least daily, so an older one is a warning.
 const BACKUP_WARNING_MS: i64 = 2 * DAY_MS;
+
+form! {
+    struct TransferForm(ctx, term: u64) {
+        term: Text => hidden(term),
+    }
+}
 
 /// How many voters can fail before the cluster stops writing.
 fn fault_tolerance(health: &ClusterStatus) -> usize {
@@ -294,7 +301,8 @@ pub async fn show(ctx: RequestContext) -> PageResult {
 /// Describes a leadership transfer before it happens.
 pub async fn preview_leader_transfer(ctx: RequestContext) -> PageResult {
     let rule = |term: &str| (ctx.t(&format!("drill-{term}")), ctx.t(&format!("move-leader-{term}")));
-    let form = Form::new("/cluster/leader", Vec::new(), ctx.t("move-leader"));
+    let health = ctx.panel.services.control.prompt_cluster_status().await;
+    let form = Form::new("/cluster/leader", TransferForm::fields(&ctx, health.term), ctx.t("move-leader"));
     let rules = vec![rule("happens"), rule("noticed"), rule("ends")];
     Ok(drills::manual_preview(&ctx, ctx.t("move-leader-title"), rules, form).into())
 }
@@ -302,17 +310,22 @@ pub async fn preview_leader_transfer(ctx: RequestContext) -> PageResult {
 /// Transfers leadership. Writes pause for less than a tenth of a second.
 pub async fn transfer_leadership(ctx: RequestContext) -> PageResult {
     login::require_step_up(&ctx, "/cluster/leader")?;
-    let moved = ctx.log.action(ctx.panel.services.control.transfer_leader(None)).await;
-    let alert = match moved {
+    let page = Page::new("cluster", ctx.t("menu-cluster")).button(Button::new("/cluster", ctx.t("back")));
+
+    // The journal has no row of a transfer, so only the term shows that this form may have made one at another node.
+    let term = ctx.panel.services.control.prompt_cluster_status().await.term;
+    if TransferForm::parse(&ctx)?.term.parse::<u64>().is_ok_and(|shown| shown < term) {
+        return Ok(PageResponse::form_error(page, ctx.t("leader-changed-since")));
+    }
+
+    match ctx.log.action(ctx.panel.services.control.transfer_leader(None)).await {
         Ok(to) => {
             tracing::info!(to, by = %ctx.current_user()?.user.name, "leadership was handed over from the panel");
-            // The journal has no row of this, so only a redirect keeps a reload from repeating it at another node.
-            return Ok(PageResponse::Redirect(format!("/cluster?moved={to}")));
+            Ok(PageResponse::Redirect(format!("/cluster?moved={to}")))
         }
         Err(error) => {
-            Alert::new(Severity::Error, ctx.t_args("leader-not-moved", &[("why", error.to_string().into())]))
+            let text = ctx.t_args("leader-not-moved", &[("why", error.to_string().into())]);
+            Ok(page.block(Alert::new(Severity::Error, text)).into())
         }
-    };
-    let page = Page::new("cluster", ctx.t("menu-cluster")).block(alert);
-    Ok(page.button(Button::new("/cluster", ctx.t("back"))).into())
+    }
 }
