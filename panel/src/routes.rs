@@ -93,6 +93,14 @@ pub struct Route {
     pub path: &'static str,
     pub access: RouteAccess,
     pub handler: Handler,
+    /// The page that shows what this page's form has done, if the path doesn't tell.
+    pub result_page: Option<&'static str>,
+}
+
+impl Route {
+    fn result_at(self, path: &'static str) -> Route {
+        Route { result_page: Some(path), ..self }
+    }
 }
 
 fn route<F>(
@@ -104,7 +112,8 @@ fn route<F>(
 where
     F: Future<Output = PageResult> + Send + 'static,
 {
-    Route { method, path, access: access.into(), handler: Box::new(move |ctx| Box::pin(handler(ctx))) }
+    let handler: Handler = Box::new(move |ctx| Box::pin(handler(ctx)));
+    Route { method, path, access: access.into(), handler, result_page: None }
 }
 
 fn get<F>(path: &'static str, access: impl Into<RouteAccess>, handler: fn(RequestContext) -> F) -> Route
@@ -121,7 +130,7 @@ fn page(
     build: fn(&RequestContext) -> Result<Page, PageError>,
 ) -> Route {
     let handler: Handler = Box::new(move |ctx| Box::pin(async move { Ok(build(&ctx)?.into()) }));
-    Route { method: Method::Get, path, access: access.into(), handler }
+    Route { method: Method::Get, path, access: access.into(), handler, result_page: None }
 }
 
 fn post<F>(path: &'static str, access: impl Into<RouteAccess>, handler: fn(RequestContext) -> F) -> Route
@@ -282,7 +291,8 @@ fn routes() -> Vec<Route> {
         get("/notices", LoggedIn, notices::list),
         page("/notices/new", Staff(RegistrarManage), notices::notice_form::page),
         post("/notices/new", Staff(RegistrarManage), notices::notice_form::send),
-        page("/maintenance/new", Staff(ClusterOperate), notices::maintenance_form::new),
+        page("/maintenance/new", Staff(ClusterOperate), notices::maintenance_form::new)
+            .result_at("/notices"),
         post("/maintenance/new", Staff(ClusterOperate), notices::maintenance_form::schedule),
         page("/maintenance/{id}/edit", Staff(ClusterOperate), notices::maintenance_form::edit),
         post("/maintenance/{id}/edit", Staff(ClusterOperate), notices::maintenance_form::update),
@@ -293,11 +303,13 @@ fn routes() -> Vec<Route> {
         get("/developers", Portal(RegistrarAccess), developers::show),
         page("/api-tokens", Portal(RegistrarAccess), developers::tokens::list),
         page("/webhooks", Portal(RegistrarAccess), developers::webhooks::list),
-        page("/developers/tokens", Portal(RegistrarAccess), developers::tokens::create_page),
+        page("/developers/tokens", Portal(RegistrarAccess), developers::tokens::create_page)
+            .result_at("/api-tokens"),
         post("/developers/tokens", Portal(RegistrarAccess), developers::tokens::create),
         page("/developers/tokens/{id}", Portal(RegistrarAccess), developers::tokens::revoke_page),
         post("/developers/tokens/{id}", Portal(RegistrarAccess), developers::tokens::revoke),
-        page("/developers/webhooks", Portal(RegistrarAccess), developers::webhooks::create_page),
+        page("/developers/webhooks", Portal(RegistrarAccess), developers::webhooks::create_page)
+            .result_at("/webhooks"),
         post("/developers/webhooks", Portal(RegistrarAccess), developers::webhooks::create),
         page("/developers/webhooks/{id}", Portal(RegistrarAccess), developers::webhooks::page),
         post("/developers/webhooks/{id}", Portal(RegistrarAccess), developers::webhooks::act),

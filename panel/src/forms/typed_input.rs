@@ -240,12 +240,10 @@ pub fn nearest_page(mut url: &str) -> &str {
 /// The page that shows what a form at `url` has done. An empty form for a new object would invite a second one.
 pub fn result_page(url: &str) -> &str {
     let page = nearest_page(url);
-    match path_of(page) {
-        "/developers/tokens" => "/api-tokens",
-        "/developers/webhooks" => "/webhooks",
-        "/maintenance/new" => "/notices",
-        path => path.strip_suffix("/new").map_or(page, nearest_page),
+    if let Some(named) = page_route(page).and_then(|(route, _)| route.result_page) {
+        return named;
     }
+    path_of(page).strip_suffix("/new").map_or(page, nearest_page)
 }
 
 /// The route that answers a signed-in user's GET request, with the parameters in its path.
