@@ -24,20 +24,68 @@ pub fn price_card(ctx: &RequestContext, old: &Policy, new: &Policy) -> Result<Op
     Ok((!prices.is_empty()).then(|| card.section(price_table(ctx, title, &prices, old, new))))
 }
 
-/// When one of the two prices of a change is replaced. A postponed rise is a reduction that ends on the new date.
-fn end_of(change: &PriceChange, segment: &BuyerSegment, old: &Policy, new: &Policy) -> Option<Timestamp> {
+/// What a policy charges at a time for the service that a change is about.
+fn price_at(policy: &Policy, segment: &BuyerSegment, change: &PriceChange, at: Timestamp) -> Option<Money> {
     let buyer = segment.buyer();
-    let price = |policy: &Policy, at: Timestamp| {
-        let phase = phase_at(&policy.phases, at).map(|phase| &*phase.phase);
-        let pricing =
-            PricingContext { rows: &policy.price, currency: segment.currency, buyer: &buyer, phase, at };
-        pricing.total(&change.class, change.column, change.years)
-    };
+    let phase = phase_at(&policy.phases, at).map(|phase| &*phase.phase);
+    let pricing =
+        PricingContext { rows: &policy.price, currency: segment.currency, buyer: &buyer, phase, at };
+    pricing.total(&change.class, change.column, change.years)
+}
 
+/// When one of the two prices of a change is replaced.
+fn end_of(change: &PriceChange, segment: &BuyerSegment, old: &Policy, new: &Policy) -> Option<Timestamp> {
+    let price = |policy: &Policy, at: Timestamp| price_at(policy, segment, change, at);
     let of_rows = old.price.iter().chain(&new.price).flat_map(|row| [row.from, row.until]).flatten();
     let of_phases = old.phases.iter().chain(&new.phases).flat_map(|phase| [phase.from, phase.until]);
     let later: BTreeSet<Timestamp> = of_rows.chain(of_phases).filter(|at| *at > change.from).collect();
     later.into_iter().find(|at| price(old, *at) != change.was || price(new, *at) != change.is)
+}
+
+/// A row of the table.
+struct ShownChange {
+    when: Line,
+    change: PriceChange,
+}
+
+/// The comparison has a postponed rise as a reduction between the two dates. This shows it as the rise that it is.
+fn shown_change(
+    ctx: &RequestContext,
+    change: &PriceChange,
+    segment: &BuyerSegment,
+    old: &Policy,
+    new: &Policy,
+) -> ShownChange {
+    let is_scheduled = change.from > ctx.state_time();
+    let from = if is_scheduled { ctx.texts.date(change.from) } else { ctx.t("at-once") };
+    let Some(end) = end_of(change, segment, old, new) else {
+        return ShownChange { when: from.into(), change: change.clone() };
+    };
+
+    let price = |policy: &Policy, at: Timestamp| price_at(policy, segment, change, at);
+    let before = price(old, change.from.plus_ms(-1));
+    // One policy leaves that price at the start. The other keeps it until the end, and then goes the same way.
+    let is_moved = |early: &Policy, late: &Policy| {
+        let changed = price(early, change.from);
+        is_scheduled
+            && price(late, change.from) == before
+            && price(early, end) == changed
+            && price(late, end).cmp(&before) == changed.cmp(&before)
+    };
+    let moved = |id: &str, was_due: Timestamp, is_due: Timestamp| {
+        let dates = [("old", ctx.texts.date(was_due).into()), ("new", ctx.texts.date(is_due).into())];
+        let change = PriceChange { was: before, is: price(new, end), ..change.clone() };
+        ShownChange { when: ctx.t_args(id, &dates).into(), change }
+    };
+
+    if is_moved(old, new) {
+        moved("price-postponed", change.from, end)
+    } else if is_moved(new, old) {
+        moved("price-brought-forward", end, change.from)
+    } else {
+        let until = ctx.t_args("until-day", &[("date", ctx.texts.last_day(end).into())]);
+        ShownChange { when: Line::from(from).and(Inline::Text(until)), change: change.clone() }
+    }
 }
 
 fn price_table(
@@ -63,16 +111,13 @@ fn price_table(
 
     let row = |(kind, change): &(BuyerSegment, PriceChange)| {
         let scope = kind.registrar.as_deref().or(kind.group.as_deref());
-        let what = Line::from(label(ctx, change)).and(Inline::Muted(kind.currency.to_string()));
-        let from =
-            if change.from <= ctx.state_time() { ctx.t("at-once") } else { ctx.texts.date(change.from) };
-        let until = end_of(change, kind, old, new)
-            .map(|end| Inline::Text(ctx.t_args("until-day", &[("date", ctx.texts.last_day(end).into())])));
+        let ShownChange { when, change } = shown_change(ctx, change, kind, old, new);
+        let what = Line::from(label(ctx, &change)).and(Inline::Muted(kind.currency.to_string()));
         let difference = change.tenths_of_percent().map(format_percent).unwrap_or_default();
         let severity = if difference.starts_with('+') { Severity::Warn } else { Severity::Ok };
         vec![
             Cell::from(what.and(scope.map(|scope| Inline::Muted(scope.to_owned())))),
-            Line::from(from).and(until).into(),
+            when.into(),
             Inline::Muted(money(change.was)).into(),
             Inline::Strong(money(change.is)).into(),
             if difference.is_empty() {

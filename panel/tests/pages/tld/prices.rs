@@ -108,7 +108,7 @@ async fn two_currencies_three_classes_premium_names_and_a_postponed_rise() {
     let again = fill(user, euros, &[("from", "2026-07-01"), ("create", "14.00")]).await;
     assert_has(&again, &["already apply", "Edit or withdraw"]);
     let postponed = fill(user, JUNE, &[("from", "2026-07-01")]).await;
-    assert_has(&postponed, &["through 30 Jun 2026"]);
+    assert_has(&postponed, &["postponed from 1 Jun 2026 to 1 Jul 2026"]);
     apply(user, postponed).await;
     let old_link = user.get(&format!("{euros}&class=standard&scheduled=1780272000000")).await;
     assert_has(&old_link, &["no longer scheduled", "from 1 Jul 2026"]);
@@ -150,6 +150,27 @@ async fn scheduled_prices_are_withdrawn() {
     schedule("20.00").await;
     schedule("12.00").await;
     assert_eq!(harness.tld("shop").policy, before);
+}
+
+#[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
+async fn the_review_of_a_moved_rise_shows_the_rise_and_both_dates() {
+    let harness = with_shop();
+    let user = staff(&harness);
+    apply(user, fill(user, "/zones/shop/prices", &[("from", "2026-06-01"), ("create", "18.00")]).await).await;
+
+    for (day, text) in [
+        ("2026-07-01", "postponed from 1 Jun 2026 to 1 Jul 2026"),
+        ("2026-05-01", "brought forward from 1 Jun 2026 to 1 May 2026"),
+    ] {
+        let review = fill(user, JUNE, &[("from", day)]).await;
+        assert_has(&review, &[text, "+50.0 %"]);
+        assert_lacks(&review, &["−33.3 %"]);
+    }
+
+    let withdrawn = fill(user, JUNE, &[("withdraw", "yes")]).await;
+    assert_has(&withdrawn, &["−33.3 %"]);
+    assert_lacks(&withdrawn, &["postponed from"]);
 }
 
 #[tokio::test]
