@@ -16,6 +16,7 @@ use registry::{
     integrity,
 };
 use serde::{Deserialize, Serialize};
+use serde_bytes::ByteBuf;
 use std::{
     collections::{BTreeMap, BTreeSet},
     fs,
@@ -38,8 +39,8 @@ struct History {
     commands: Commands,
 }
 
-/// Commands as written, each with the digest after it.
-type Commands = Vec<(Vec<u8>, u128)>;
+/// Commands as written, each with the digest after it. A `Vec<u8>` would be decoded byte by byte, by each test of an enum.
+type Commands = Vec<(ByteBuf, u128)>;
 
 /// Test runners set the variable at run time too, so a binary can work on another checkout.
 fn folder() -> PathBuf {
@@ -47,11 +48,16 @@ fn folder() -> PathBuf {
     Path::new(&package).join("tests/kept")
 }
 
-/// The files by version.
-fn all() -> Vec<(String, ReleaseData)> {
+/// The files by version, the newest first.
+fn all() -> impl Iterator<Item = (String, ReleaseData)> {
     let files = fs::read_dir(folder()).into_iter().flatten().map(|file| file.unwrap());
-    let read = |file: &fs::DirEntry| codec::decode_record(&fs::read(file.path()).unwrap()).unwrap();
-    files.map(|file| (file.file_name().into_string().unwrap(), read(&file))).collect()
+    let mut versions: Vec<String> = files.map(|file| file.file_name().into_string().unwrap()).collect();
+    assert!(!versions.is_empty(), "nothing is kept in {}", folder().display());
+    versions.sort_by_key(|version| version.split('.').map(|it| it.parse().unwrap()).collect::<Vec<u32>>());
+    versions.into_iter().rev().map(|version| {
+        let kept: ReleaseData = codec::decode_record(&fs::read(folder().join(&version)).unwrap()).unwrap();
+        (version, kept)
+    })
 }
 
 /// The logs of the histories of the newest `releases`. Together they write every table of a released version.
@@ -63,9 +69,7 @@ pub fn logs(releases: usize) -> Vec<Vec<CommittedEntry>> {
             .map(|(entry, index)| CommittedEntry { index, meta: [].as_slice().into(), entry: Some(entry) })
             .collect()
     };
-    let mut versions = all();
-    versions.sort_by(|one, other| other.0.cmp(&one.0));
-    versions.into_iter().take(releases).flat_map(|(_, kept)| kept.histories).map(log_of).collect()
+    all().take(releases).flat_map(|(_, kept)| kept.histories).map(log_of).collect()
 }
 
 /// Enums and variants that have another name than in a released version: `("Old", "New")` or
@@ -244,20 +248,25 @@ fn apply(store: &Store, entry: StampedRequest) -> (Outcome, u128) {
 
 #[test]
 fn histories_of_released_versions_lead_to_the_same_states() {
-    assert!(!all().is_empty(), "nothing is kept in {}", folder().display());
-    for (version, History { test, commands }) in all()
-        .into_iter()
-        .flat_map(|(version, kept)| kept.histories.into_iter().map(move |h| (version.clone(), h)))
-    {
+    let histories = all().enumerate().flat_map(|(age, (version, kept))| {
+        // Most histories of an older release come from the same tests as those of the newest.
+        let step = if age == 0 { 1 } else { test_support::by_size(4, 1) };
+        kept.histories.into_iter().step_by(step).map(move |history| (version.clone(), history))
+    });
+    for (version, History { test, commands }) in histories {
         let store = Store::memory(tables::ALL);
         for (number, (bytes, digest)) in commands.into_iter().enumerate() {
             let at = || format!("version {version}, {test}, command {number}");
             let entry: StampedRequest =
                 codec::decode_record(&bytes).unwrap_or_else(|e| panic!("{}: {e}", at()));
-            assert_eq!(codec::encode_record(&entry), bytes, "{}: {entry} is written differently", at());
-            let shown = entry.to_string();
-            let (outcome, now) = apply(&store, entry);
-            assert_eq!(now, digest, "{}: {shown} leaves another state; its outcome is {outcome:?}", at());
+            assert_eq!(
+                codec::encode_record(&entry),
+                bytes.into_vec(),
+                "{}: {entry} is written differently",
+                at()
+            );
+            let (outcome, now) = apply(&store, entry.clone());
+            assert_eq!(now, digest, "{}: {entry} leaves another state; its outcome is {outcome:?}", at());
         }
         let findings = integrity::check_view(&store.view()).unwrap().findings;
         assert_eq!(findings, [], "version {version}, {test}");
@@ -266,8 +275,7 @@ fn histories_of_released_versions_lead_to_the_same_states() {
 
 /// Visits each command that succeeds in the histories of the newest released version, with the state before it.
 pub fn each_released_success(mut visit: impl FnMut(&View, &StampedRequest)) {
-    let numbers = |version: &str| version.split('.').map(|it| it.parse().unwrap()).collect::<Vec<u32>>();
-    let (_, newest) = all().into_iter().max_by_key(|(version, _)| numbers(version)).unwrap();
+    let (_, newest) = all().next().unwrap();
     for history in newest.histories {
         let store = Store::memory(tables::ALL);
         for (bytes, _) in history.commands {
@@ -302,7 +310,7 @@ fn shows(entries: &[Vec<u8>]) -> Option<(BTreeSet<String>, Commands)> {
             Outcome::Refused(no) => seen.insert(no.reason().to_owned()),
             other => seen.insert(format!("{other:?}")),
         };
-        kept.push((bytes.clone(), digest));
+        kept.push((ByteBuf::from(bytes.clone()), digest));
     }
     // A test may have corrected a digest that it had damaged itself. Without that damage, the correction is one.
     storage::verify_digest(&store.view()).ok()?;
