@@ -321,11 +321,14 @@ fn counted_links_give_the_same_answers_as_read_ones() {
 
             let outcomes = [&read, &counted].map(|it| apply_batch(it, std::slice::from_ref(&step)).unwrap());
             assert_eq!(outcomes[0], outcomes[1], "seed {seed}, {step:?}");
-            assert_eq!(check(&counted.view()).findings, [], "seed {seed}, {step:?}");
+            if step.index.is_multiple_of(test_support::by_size(8, 1)) {
+                assert_eq!(check(&counted.view()).findings, [], "seed {seed}, {step:?}");
+            }
             if step.index == 1 {
                 count_all_objects(&counted);
             }
         }
+        assert_eq!(check(&counted.view()).findings, [], "seed {seed}");
 
         let [read, counted] = [read.view(), counted.view()];
         let journal = |view: &View| -> Vec<_> { view.range(&JOURNAL, ..).map(Result::unwrap).collect() };

@@ -262,15 +262,19 @@ fn obeys(declared: Locks, view: &View, at: Timestamp, by: &Actor, command: &Comm
         objects.retain(is_lockable_change);
         objects
     };
-    // Those that the command has created itself don't count.
-    let mut objects = changed(&mut guarded(view, at).unwrap());
-    objects.retain(|object| object.before.is_some());
+    let changed_without_locks = || {
+        let mut objects = changed(&mut guarded(view, at).unwrap());
+        // Those that the command has created itself don't count.
+        objects.retain(|object| object.before.is_some());
+        objects
+    };
 
     let statuses: Vec<&str> = match declared {
         Locks::Ignored | Locks::Inherited => return true,
-        Locks::Unrelated => return objects.is_empty(),
+        Locks::Unrelated => return changed_without_locks().is_empty(),
         Locks::StoppedBy(locks) => locks.iter().filter_map(|lock| Some(lock.status()?.as_str())).collect(),
     };
+    let objects = changed_without_locks();
     if objects.is_empty() || statuses.is_empty() {
         return true;
     }

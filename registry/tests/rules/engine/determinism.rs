@@ -6,7 +6,7 @@ use crate::{
     fixture::*,
     random_commands::{
         bank,
-        generator::{history, log_of},
+        generator::{generate, history, log_of},
         verification,
     },
     zone::ds_automation,
@@ -161,7 +161,7 @@ pub fn assert_consistent(view: &View) {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(test_support::by_size(50, 200)))]
+    #![proptest_config(ProptestConfig::with_cases(test_support::by_size(25, 200)))]
 
     #[test]
     fn batches_flushes_and_crashes_change_nothing(
@@ -190,7 +190,7 @@ fn row_of(view: &View, index: u64) -> journal::JournalRow {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(test_support::by_size(50, 200)))]
+    #![proptest_config(ProptestConfig::with_cases(test_support::by_size(25, 200)))]
 
     /// A dry run must give the same outcome and events as the command itself, whatever is overdue.
     #[test]
@@ -317,7 +317,7 @@ fn random_histories_reach_every_command() {
         }
         let events = history(60..90).new_tree(&mut runner).unwrap().current();
         let store = Store::memory(ALL);
-        for step in log_of(&events) {
+        generate(&events, &store, |step| {
             // No release has kept samples of the newest commands.
             let is_new = step.entry.as_ref().is_some_and(|entry| entry.request.command.since() == NEWEST);
             let before = is_new.then(|| store.view());
@@ -330,7 +330,7 @@ fn random_histories_reach_every_command() {
                     *done.entry("conditional".into()).or_default() += 1;
                 }
             }
-        }
+        });
         for item in store.view().range(&JOURNAL, ..) {
             let row = item.unwrap().1;
             if row.due.is_some() {

@@ -48,7 +48,9 @@ fn every_code_point_has_the_same_verdict_as_a_label() {
         let encoded = idna::punycode::encode(&[c]).unwrap();
         label_form(&format!("xn--{encoded}")) == LabelForm::ALabel
     };
-    let valid: String = ('\0'..=char::MAX).filter(|c| is_a_label(*c)).collect();
+    // Later planes have only unassigned, private and invisible code points, so both sizes give the same result.
+    let last = test_support::by_size('\u{3ffff}', char::MAX);
+    let valid: String = ('\0'..=last).filter(|c| is_a_label(*c)).collect();
     assert!(valid.contains('ü') && !valid.contains('Ü'));
     assert_eq!(fingerprint(valid), "6f528129c22ee7126c467034ac330c23");
 }

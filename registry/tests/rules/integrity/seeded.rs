@@ -89,8 +89,8 @@ fn each_broken_declaration_is_found_and_harms_nothing_else() {
     for (name, site) in &sites {
         attempt(name.clone(), site, &mut || {
             let mut cluster = Cluster::replay(site, 1);
-            cluster.plant(name, &site.fault);
-            cluster.repair(Some((name.as_str(), &site.fault)));
+            let report = cluster.plant(name, &site.fault);
+            cluster.repair(&report, Some((name.as_str(), &site.fault)));
         });
     }
 
@@ -177,7 +177,8 @@ fn live_with(check: &Check, site: &Site, commands: &[CommittedEntry]) -> bool {
         cluster.settle();
         assert!(published(&cluster.view(), &name("bystander")).contains_key(&name(BYSTANDER)));
     }
-    cluster.repair(None);
+    let report = cluster.check();
+    cluster.repair(&report, None);
     bystander.is_some()
 }
 
@@ -422,7 +423,8 @@ impl Cluster {
         matches!(created, Outcome::Done(_)).then_some(sponsor)
     }
 
-    fn plant(&mut self, check: &str, fault: &Fault) {
+    /// Returns what the checks find afterwards.
+    fn plant(&mut self, check: &str, fault: &Fault) -> Report {
         for node in &self.nodes {
             let mut tx = node.begin();
             tx.set_raw(fault.table, &fault.key, fault.value.clone()).unwrap();
@@ -430,7 +432,9 @@ impl Cluster {
             tx.commit(header.index, header.meta);
         }
         let check = check.split_once(' ').map_or(check, |(check, _)| check);
-        assert!(self.check().findings.iter().any(|finding| finding.check == check), "{check} finds nothing");
+        let report = self.check();
+        assert!(report.findings.iter().any(|finding| finding.check == check), "{check} finds nothing");
+        report
     }
 
     /// A digest that misses its rows must do so equally on all nodes, which then accept that.
@@ -461,9 +465,8 @@ impl Cluster {
         self.nodes.push(restored);
     }
 
-    /// `planted`: the check and its fault, if nothing has happened since.
-    fn repair(&mut self, planted: Option<(&str, &Fault)>) {
-        let before = self.check();
+    /// `before`: what the checks find now. `planted`: the check and its fault, if nothing has happened since.
+    fn repair(&mut self, before: &Report, planted: Option<(&str, &Fault)>) {
         if !before.repair.is_empty() {
             let outcome = self.run(&operator(), Command::DataRepair(Box::new(before.repair.clone())));
             assert_eq!(outcome, Outcome::Done(Reply::Ok));

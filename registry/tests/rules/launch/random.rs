@@ -102,7 +102,7 @@ fn history(steps: &[(usize, usize)], ticks_daily: bool) -> Vec<String> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(test_support::by_size(12, 40)))]
+    #![proptest_config(ProptestConfig::with_cases(test_support::by_size(6, 40)))]
 
     #[test]
     fn late_tasks_change_no_winner_and_no_balance(steps in vec((0..11usize, 0..60usize), 30)) {

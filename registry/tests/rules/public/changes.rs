@@ -63,7 +63,7 @@ fn share(pair: &mut Pair, ids: impl IntoIterator<Item = u64>) {
 
 #[test]
 fn an_edge_follows_random_histories_however_they_are_batched() {
-    for seed in seeds(by_size(25, 1000)) {
+    for seed in seeds(by_size(10, 1000)) {
         println!("NAMINGO_SEED={seed}");
         let log = Vec::from_iter(random_log(&mut Rng::new(seed)).into_iter().map(with_open_tlds));
         let shares_all = seed % 2 == 1;

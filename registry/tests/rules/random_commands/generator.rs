@@ -317,15 +317,22 @@ fn with_all_features(command: Command) -> Command {
 /// that point.
 pub fn log_of(events: &[Event]) -> Vec<CommittedEntry> {
     let store = Store::memory(ALL);
+    let mut log = Vec::new();
+    generate(events, &store, |step| {
+        apply_batch(&store, std::slice::from_ref(&step)).unwrap();
+        log.push(step);
+    });
+    log
+}
+
+/// Hands each entry of [`log_of`] to `apply`, which must apply it to `store`. That is empty at first.
+pub fn generate(events: &[Event], store: &Store, mut apply: impl FnMut(CommittedEntry)) {
     let mut zone_follower = ZoneFollower::default();
     let mut now = START;
     let mut commands = Vec::<Request>::new();
-    let mut log = Vec::<CommittedEntry>::new();
     let mut push = |entry: Option<StampedRequest>| {
-        let index = 1 + u64::try_from(log.len()).unwrap();
-        let step = CommittedEntry { index, meta: index.to_be_bytes().into(), entry };
-        apply_batch(&store, std::slice::from_ref(&step)).unwrap();
-        log.push(step);
+        let index = store.applied() + 1;
+        apply(CommittedEntry { index, meta: index.to_be_bytes().into(), entry });
     };
     let mut seq = 0;
     let first = bootstrap_commands()
@@ -394,7 +401,6 @@ pub fn log_of(events: &[Event]) -> Vec<CommittedEntry> {
         commands.push(request.clone());
         push(Some(StampedRequest { at: now, request: request.into() }));
     }
-    log
 }
 
 /// The commands of an event that has several.

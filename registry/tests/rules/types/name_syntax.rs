@@ -93,6 +93,11 @@ proptest! {
             prop_assert_eq!(label_form(&label), LabelForm::FakeALabel);
         }
     }
+}
+
+proptest! {
+    // Each case needs a registry.
+    #![proptest_config(ProptestConfig::with_cases(test_support::by_size(64, 256)))]
 
     /// For any set of TLDs and any name, the longest matching TLD must decide.
     #[test]

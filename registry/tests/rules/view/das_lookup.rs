@@ -151,7 +151,7 @@ fn word(view: &View, cache: &ViewCache, text: &str) -> DasStatus {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(128))]
+    #![proptest_config(ProptestConfig::with_cases(test_support::by_size(40, 128)))]
 
     #[test]
     fn in_memory_lookup_agrees_with_the_rules(

@@ -230,6 +230,9 @@ impl History {
     }
 }
 
+/// So many risky registrations must occur. Only the full size goes on after them.
+const RISKY_MIN: u32 = 5;
+
 /// Returns how many registrations were risky.
 fn run_histories(level: u8) -> Result<u32, String> {
     let mut risky = 0;
@@ -241,6 +244,10 @@ fn run_histories(level: u8) -> Result<u32, String> {
         }
         assert_eq!(integrity::check_view(&history.fixture.view()).unwrap().findings, [], "seed {seed}");
         risky += history.risky_registrations;
+        // An older level runs until its fault shows.
+        if risky >= RISKY_MIN && level == feature_level::NEWEST && !test_support::is_full_size() {
+            break;
+        }
     }
     Ok(risky)
 }
@@ -248,7 +255,7 @@ fn run_histories(level: u8) -> Result<u32, String> {
 #[test]
 fn no_random_history_hands_a_domain_to_a_stranger() {
     let risky = run_histories(feature_level::NEWEST).unwrap();
-    test_support::assert_reached(risky >= 5, "a registration while removals are withheld");
+    test_support::assert_reached(risky >= RISKY_MIN, "a registration while removals are withheld");
 }
 
 #[test]
