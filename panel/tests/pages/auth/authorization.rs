@@ -75,6 +75,14 @@ fn targets(page: &TestResponse) -> BTreeSet<(&'static str, String)> {
     all
 }
 
+/// Notes the path of a link with each of its parameters. Returns whether any of these is new.
+fn has_new_parameter(seen: &mut BTreeSet<String>, link: &str) -> bool {
+    let (path, query) = link.split_once('?').unwrap_or((link, ""));
+    let known = seen.len();
+    seen.extend(query.split('&').map(|parameter| format!("{path}?{parameter}")));
+    seen.len() > known
+}
+
 #[tokio::test]
 #[ignore = "slow: run with tests/run --all"]
 async fn every_page_checks_permission_and_tenant() {
@@ -85,7 +93,8 @@ async fn every_page_checks_permission_and_tenant() {
             let for_users =
                 |route: &&Route| route.method == Method::Get && route.access != RouteAccess::Public;
             for route in routes::all().iter().filter(for_users) {
-                for owner in ["alpha", "beta"] {
+                let owners: &[&str] = if is_owned(route) { &["alpha", "beta"] } else { &["alpha"] };
+                for &owner in owners {
                     let path = path(route, owner);
                     let page = harness.get(&user_name, &path).await;
                     let is_foreign = is_owned(route) && employer.is_some_and(|own| own != owner);
@@ -125,9 +134,15 @@ async fn no_page_links_to_a_forbidden_action() {
         let employer = employers(role)[0];
         let user_name = user_with_role(role, employer);
         let mut visited = BTreeSet::new();
+        let mut parameters = BTreeSet::new();
+        let mut posted = BTreeSet::new();
         let mut open = vec!["/".to_owned()];
         while let Some(path) = open.pop() {
             if !visited.insert(path.clone()) || visited.len() > 400 {
+                continue;
+            }
+            // Only the full size tries each combination of a list's filters and orders.
+            if !has_new_parameter(&mut parameters, &path) && !test_support::is_full_size() {
                 continue;
             }
             let page = harness.get(&user_name, &path).await;
@@ -135,7 +150,9 @@ async fn no_page_links_to_a_forbidden_action() {
             for (method, target) in targets(&page) {
                 if method == "GET" {
                     open.push(target);
-                } else if target != "/logout" && target != "/me/sessions" && target != "/cluster/leader" {
+                } else if !["/logout", "/me/sessions", "/cluster/leader"].contains(&target.as_str())
+                    && posted.insert(target.clone())
+                {
                     let answer = harness.post(&user_name, &target, &[]).await;
                     assert!(
                         ![403, 404, 405].contains(&answer.status)

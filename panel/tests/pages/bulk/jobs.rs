@@ -276,7 +276,7 @@ async fn only_a_signed_in_user_can_send_the_large_forms_of_a_job() {
 #[tokio::test]
 #[ignore = "slow: run with tests/run --all"]
 async fn the_result_file_is_streamed_with_all_rows() {
-    let count: u64 = 100_000;
+    let count: u64 = test_support::by_size(21_000, 100_000);
     let harness = harness().await;
     submit(&harness, USER, SERVER_FORM, &[("remove", OLD)]).await;
     let name = |n: u64| format!("n{n:09}.example");

@@ -17,7 +17,7 @@ use panel::routes::{self, Method};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// With more edits, only the full size gives each a trial of its own.
-const LONG_FORM_EDITS: usize = 20;
+const LONG_FORM_EDITS: usize = 5;
 
 /// Declares a test for each file in `samples/`.
 macro_rules! sample_files {
@@ -49,8 +49,9 @@ async fn check_file(name: &str) {
 
     let mut findings = Vec::new();
     for sample in &samples {
-        // The colleague still makes the two edits in between.
-        let step = if sample.edits.len() > LONG_FORM_EDITS { test_support::by_size(3, 1) } else { 1 };
+        // The colleague still makes the two edits in between, unless the sample has others for that.
+        let is_long = sample.edits.len() > LONG_FORM_EDITS && sample.colleagues.is_empty();
+        let step = if is_long { test_support::by_size(3, 1) } else { 1 };
         findings.extend(trial::run_all(sample, &covered[sample.page.as_str()], step).await);
     }
     assert_none(&findings);
