@@ -11,7 +11,7 @@ use std::{
     },
     time::Duration,
 };
-use test_support::Deadline;
+use test_support::{Deadline, by_size};
 
 /// Elections that a busy machine may cause during a test. Each lie that is believed would cause one too.
 const ELECTIONS: u64 = 2;
@@ -82,7 +82,7 @@ async fn the_answers_of_a_learner_depose_nobody() {
             .harness
             .forge_responses(4, move || all[next.fetch_add(1, Ordering::Relaxed) % all.len()].clone());
         let mut round = 0;
-        for nth in 1..=2 * count {
+        for nth in 1..=by_size(count, 2 * count) {
             let deadline = Deadline::start();
             while sent.load(Ordering::Relaxed) < nth {
                 deadline.check(format_args!("forged response {nth} is sent"));
@@ -98,7 +98,7 @@ async fn the_answers_of_a_learner_depose_nobody() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_answers_of_an_edge_to_a_snapshot_depose_nobody() {
     let mut stage = Scenario::new(&[Voter, Voter, Voter]).await;
-    for n in 0..1_200 {
+    for n in 0..by_size(400, 1_200) {
         let leader = stage.harness.leader().await;
         assert!(stage.harness.submit(&leader, Harness::reserve(&format!("n{n}"))).await.is_ok());
     }

@@ -166,7 +166,8 @@ async fn a_replacement_joins_by_snapshot_votes_and_carries_the_cluster() {
     let leader = harness.leader().await.id();
     let dead = (1..=3).find(|id| *id != leader).unwrap();
     harness.wipe(at(&harness, dead)).await;
-    for n in 0..1_500 {
+    let count: u64 = test_support::by_size(400, 1_500);
+    for n in 0..count {
         write(&harness, &harness.node(leader), &format!("n{n}")).await;
     }
     harness.purge(0).await;
@@ -178,7 +179,7 @@ async fn a_replacement_joins_by_snapshot_votes_and_carries_the_cluster() {
     assert!(voters.contains(&new) && !voters.contains(&dead) && voters.len() == 3, "{voters:?}");
     let node = harness.node(new);
     assert_has(&node, "n0").await;
-    assert_has(&node, "n1499").await;
+    assert_has(&node, &format!("n{}", count - 1)).await;
 
     // a majority of the three: the new node and one of the old ones
     let leader = harness.leader().await.id();

@@ -9,7 +9,7 @@ use registry::{
 };
 use std::{sync::atomic::Ordering, time::Duration};
 use storage::Read;
-use test_support::{Deadline, TIMEOUT};
+use test_support::{Deadline, TIMEOUT, by_size};
 
 const VOTERS: [RaftRole; 3] = [RaftRole::Voter, RaftRole::Voter, RaftRole::Voter];
 
@@ -163,24 +163,26 @@ async fn a_node_behind_the_purge_point_comes_back_by_snapshot_while_writing_goes
     let leader = harness.leader().await.id();
     let away = (0..3).find(|i| harness.machines[*i].id != leader).unwrap();
     harness.crash(away).await;
-    for n in 0..3_000 {
+    let missed: u64 = by_size(900, 3_000);
+    let all = missed + 200;
+    for n in 0..missed {
         assert!(matches!(
             harness.submit(&harness.node(leader), Harness::reserve(&format!("n{n}"))).await,
             Ok(Outcome::Done(_))
         ));
     }
     harness.purge(0).await;
-    assert!(harness.node(leader).status().purged > 1_000);
+    assert!(harness.node(leader).status().purged > missed / 3);
     harness.start(away).await;
     let back = harness.machines[away].id;
-    for n in 3_000..3_200 {
+    for n in missed..all {
         assert!(matches!(
             harness.submit(&harness.node(leader), Harness::reserve(&format!("n{n}"))).await,
             Ok(Outcome::Done(_))
         ));
     }
     let view = harness.node(back).view(Freshness::Linearizable).await.unwrap();
-    for n in 0..3_200 {
+    for n in 0..all {
         assert_eq!(das(&view, &format!("n{n}.example")).unwrap(), DasStatus::Reserved, "n{n}");
     }
     storage::verify_digest(&view).unwrap();
@@ -188,7 +190,7 @@ async fn a_node_behind_the_purge_point_comes_back_by_snapshot_while_writing_goes
     harness.crash(away).await;
     harness.start(away).await;
     let view = harness.node(back).view(Freshness::Linearizable).await.unwrap();
-    assert_eq!(das(&view, "n3199.example").unwrap(), DasStatus::Reserved);
+    assert_eq!(das(&view, &format!("n{}.example", all - 1)).unwrap(), DasStatus::Reserved);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -311,8 +313,9 @@ async fn a_leader_that_stepped_down_purges_what_it_kept_for_a_transfer() {
     let old = harness.leader().await.id();
     let (away, third) = if old == 1 { (1, 3) } else { (0, if old == 2 { 3 } else { 2 }) };
     harness.crash(away).await;
+    let count: u64 = by_size(1_200, 2_500);
     let fill = async |harness: &Harness, prefix: &str| {
-        for n in 0..2_500 {
+        for n in 0..count {
             let label = format!("{prefix}{n}");
             let outcome = harness.submit(&harness.node(third), Harness::reserve(&label)).await;
             assert!(matches!(outcome, Ok(Outcome::Done(_))), "{label}: {outcome:?}");
@@ -327,10 +330,11 @@ async fn a_leader_that_stepped_down_purges_what_it_kept_for_a_transfer() {
     harness.node(third).transfer_leader(third).await.unwrap();
     fill(&harness, "b").await;
     let deadline = Deadline::start();
-    while harness.node(old).status().purged < purged_before + 2_000 {
+    let expected = purged_before + count * 4 / 5;
+    while harness.node(old).status().purged < expected {
         harness.node(old).purge_log(0).await.unwrap();
         tokio::time::sleep(Duration::from_millis(20)).await;
-        deadline.check(format_args!("the old leader purges 2,000 entries after {purged_before}"));
+        deadline.check(format_args!("the old leader purges from {purged_before} up to {expected}"));
     }
 }
 
@@ -440,7 +444,8 @@ async fn the_log_is_never_purged_past_what_the_state_file_holds() {
     let harness = Harness::new(&[RaftRole::Voter]).await;
     harness.seed().await;
     let node = harness.node(1);
-    for n in 0..3_000 {
+    let count: u64 = by_size(900, 3_000);
+    for n in 0..count {
         assert!(matches!(
             harness.submit(&node, Harness::reserve(&format!("n{n}"))).await,
             Ok(Outcome::Done(_))
@@ -453,5 +458,5 @@ async fn the_log_is_never_purged_past_what_the_state_file_holds() {
             assert!(purged <= flushed, "purged up to {purged}, drained up to {flushed}");
         }
     }
-    assert!(node.status().purged > 1_000, "a purge that does not come about proves nothing");
+    assert!(node.status().purged > count / 3, "a purge that does not come about proves nothing");
 }

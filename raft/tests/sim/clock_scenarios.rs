@@ -90,7 +90,9 @@ fn after_idle_days_the_next_command_is_taken_at_once() {
         assert!(matches!(create(world, "early.example").await, Some(Outcome::Done(_))));
         let leader = world.leader().ok_or("no leader")?;
         let term = leader.status().term;
-        let seconds = number("NAMINGO_IDLE_HOURS").map_or(600, |hours| 3600 * hours);
+        // Both sizes outlast the retention of outcomes, and the five minutes that a clock may step.
+        let seconds =
+            number("NAMINGO_IDLE_HOURS").map_or(test_support::by_size(330, 600), |hours| 3600 * hours);
         for _ in 0..seconds {
             Sim::sleep(Duration::from_secs(1)).await;
             let beat = client_workload::submit(world, leader.id(), Actor::System, Command::Heartbeat).await;

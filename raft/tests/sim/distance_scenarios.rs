@@ -86,7 +86,7 @@ fn overlapping_reads_take_one_round_trip_each_at_every_voter() {
 #[test]
 #[ignore = "slow: run with tests/run --all"]
 fn overlapping_reads_are_never_stale_although_answers_overtake_each_other() {
-    for seed in super::seeds(2) {
+    for seed in super::seeds(test_support::by_size(1, 2)) {
         simulate_with_clients(seed, 8, async |world: &Arc<World>| {
             let (_, [follower, _]) = roles(world);
             let link = SlowLink { round_trip_ms: 100, ..SlowLink::default() };

@@ -134,7 +134,7 @@ async fn upgrade(world: &Arc<World>) -> Result<(), String> {
 #[test]
 #[ignore = "slow: run with tests/run --all"]
 fn a_raise_during_random_faults_leaves_no_private_byte_in_the_files_of_edges() {
-    for seed in seeds(by_size(2, 9)) {
+    for seed in seeds(by_size(1, 9)) {
         let shape = Shape { is_raised: false, ..with_ring_of(seed) };
         let report = run_in_shape(seed, shape, Mutant::None, async |world: &Arc<World>| upgrade(world).await);
         println!("seed {seed}: {}", report.unwrap_or_else(|failure| panic!("{failure}")));

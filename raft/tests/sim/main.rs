@@ -184,8 +184,12 @@ fn run_in_shape(
 }
 
 async fn play(world: &Arc<World>) -> Result<(), String> {
+    play_for(world, FAULT_PHASE).await
+}
+
+async fn play_for(world: &Arc<World>, fault_phase: Duration) -> Result<(), String> {
     under_load(world, async |world| {
-        let until = world.elapsed() + FAULT_PHASE;
+        let until = world.elapsed() + fault_phase;
         world.inject_faults(until).await
     })
     .await
@@ -311,10 +315,16 @@ fn power_lost_on_all_nodes_again_and_again_loses_nothing() {
 #[test]
 #[ignore = "slow: run with tests/run --all"]
 fn the_same_seed_gives_the_same_run() {
+    let phase = by_size(FAULT_PHASE / 3, FAULT_PHASE);
+    let hash = |seed: u64| {
+        let report =
+            run_scenario(seed, Mutant::None, async |world: &Arc<World>| play_for(world, phase).await);
+        report.unwrap_or_else(|failure| panic!("{failure}")).hash
+    };
     for seed in by_size(vec![3], vec![3, 1_000_003]) {
-        let runs: Vec<_> =
-            (0..2).map(|_| run(seed, Mutant::None).unwrap_or_else(|f| panic!("{f}")).hash).collect();
-        assert_eq!(runs[0], runs[1], "seed {seed}");
+        let first = hash(seed);
+        let second = hash(seed);
+        assert_eq!(first, second, "seed {seed}");
     }
 }
 

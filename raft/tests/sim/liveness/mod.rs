@@ -44,10 +44,11 @@ use std::{
     },
     time::Duration,
 };
-use test_support::Rng;
+use test_support::{Rng, by_size};
 
-/// The default number of seeds: about ten seconds.
-const SEEDS: u64 = 12;
+/// The number of seeds in CI, and before a release.
+const SEEDS: u64 = 6;
+const FULL_SEEDS: u64 = 12;
 /// A series of this many runs has every kind of trouble.
 const SEEDS_FOR_ALL_KINDS: usize = 200;
 const SETTINGS: [&str; 7] =
@@ -206,7 +207,7 @@ fn all_kinds() -> impl Iterator<Item = &'static str> {
 #[ignore = "slow: run with tests/run --all"]
 fn a_healthy_majority_keeps_writing_with_few_elections() {
     let mut runs = Vec::new();
-    for seed in seeds(SEEDS) {
+    for seed in seeds(by_size(SEEDS, FULL_SEEDS)) {
         let run = Run::play(seed);
         if run.failure.is_some() {
             println!("{}", run.headline());
