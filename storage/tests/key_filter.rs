@@ -191,7 +191,7 @@ impl World {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(256))]
+    #![proptest_config(ProptestConfig::with_cases(test_support::by_size(64, 256)))]
 
     #[test]
     fn fingerprints_agree_with_the_rows(

@@ -28,6 +28,8 @@ const REGISTRARS: [&str; 2] = ["alpha", "beta"];
 /// The first day of each tax rate, and the rate in hundredths of a percent.
 const RATES: [(&str, i64); 4] =
     [("2026-01-01", 1900), ("2027-01-01", 2100), ("2027-04-01", 2300), ("2027-05-16", 950)];
+/// How many rare cases [`add_up`] looks for. Only the full size goes on once it has found them all.
+const RARE_CASES: usize = 6;
 
 struct History {
     node: Node,
@@ -321,7 +323,7 @@ async fn exported(history: &History, quarter: &str) -> Sums {
 #[ignore = "slow: run with tests/run --all"]
 async fn each_quarters_export_equals_its_documents() {
     let mut reached = BTreeSet::new();
-    for seed in test_support::seeds(if test_support::is_full_size() { 100 } else { 5 }) {
+    for seed in test_support::seeds(test_support::by_size(5, 100)) {
         let mut history = History::new(seed).await;
         history.run().await;
 
@@ -345,6 +347,9 @@ async fn each_quarters_export_equals_its_documents() {
             assert_eq!(report.wrong, [""; 0], "{month} of seed {seed}");
             month = month.next();
         }
+        if reached.len() == RARE_CASES && !test_support::is_full_size() {
+            break;
+        }
     }
-    test_support::assert_reached(reached.len() == 6, &format!("one besides {reached:?}"));
+    test_support::assert_reached(reached.len() == RARE_CASES, &format!("one besides {reached:?}"));
 }

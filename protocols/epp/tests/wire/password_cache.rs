@@ -17,7 +17,9 @@ async fn log_in_at_once(server: &TestServer<Standalone>, logins: &[(String, Stri
 async fn a_new_node_hashes_once_for_each_registrar() {
     let server = TestServer::new();
     let mut logins = Vec::new();
-    for number in 0..60 {
+    // Both sizes have more logins than the queue of hashes has places.
+    let registrars: usize = test_support::by_size(15, 60);
+    for number in 0..registrars {
         let handle = format!("reg-{number}");
         server.operate(registrar(&handle, None));
         logins.extend(
@@ -26,9 +28,9 @@ async fn a_new_node_hashes_once_for_each_registrar() {
     }
 
     log_in_at_once(&server, &logins, 1000).await;
-    assert_eq!((logins.len(), server.login_hashes()), (300, 60));
+    assert_eq!((logins.len(), server.login_hashes()), (5 * registrars, registrars));
     log_in_at_once(&server, &logins, 1000).await;
-    assert_eq!(server.login_hashes(), 60);
+    assert_eq!(server.login_hashes(), registrars);
 }
 
 #[tokio::test]

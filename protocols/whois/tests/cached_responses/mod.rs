@@ -22,6 +22,7 @@ use storage::{Read, Store, View};
 use test_support::{Rng, assert_reached, seeds};
 use tokio::sync::watch;
 
+/// Only the full size goes on once every step has had an effect.
 const HISTORIES: u64 = 3;
 /// Each round has all steps, in a random order.
 const ROUNDS: usize = 6;
@@ -339,6 +340,9 @@ async fn responses_are_the_same_with_warm_and_empty_caches() {
     let mut reached = BTreeSet::new();
     for seed in seeds(HISTORIES) {
         reached.extend(Box::pin(check_history(seed)).await);
+        if reached.len() == STEPS.len() && !test_support::is_full_size() {
+            break;
+        }
     }
     for step in STEPS {
         assert_reached(reached.contains(&step), &format!("{step:?}"));
