@@ -249,7 +249,7 @@ fn apply(store: &Store, entry: StampedRequest) -> (Outcome, u128) {
 #[test]
 fn histories_of_released_versions_lead_to_the_same_states() {
     let histories = all().enumerate().flat_map(|(age, (version, kept))| {
-        // Most histories of an older release come from the same tests as those of the newest.
+        // The newest release alone has every released command and table.
         let step = if age == 0 { 1 } else { test_support::by_size(4, 1) };
         kept.histories.into_iter().step_by(step).map(move |history| (version.clone(), history))
     });

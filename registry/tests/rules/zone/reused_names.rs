@@ -230,13 +230,13 @@ impl History {
     }
 }
 
-/// So many risky registrations must occur. Only the full size goes on after them.
+/// So many risky registrations must occur.
 const RISKY_MIN: u32 = 5;
 
 /// Returns how many registrations were risky.
 fn run_histories(level: u8) -> Result<u32, String> {
     let mut risky = 0;
-    for seed in test_support::seeds(40) {
+    for (seed, count) in test_support::seeds(40).zip(1..) {
         let mut rng = Rng::new(seed);
         let mut history = History::new(level);
         for _ in 0..80 {
@@ -245,7 +245,7 @@ fn run_histories(level: u8) -> Result<u32, String> {
         assert_eq!(integrity::check_view(&history.fixture.view()).unwrap().findings, [], "seed {seed}");
         risky += history.risky_registrations;
         // An older level runs until its fault shows.
-        if risky >= RISKY_MIN && level == feature_level::NEWEST && !test_support::is_full_size() {
+        if level == feature_level::NEWEST && risky >= RISKY_MIN && count >= test_support::by_size(10, 40) {
             break;
         }
     }
