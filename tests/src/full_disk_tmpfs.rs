@@ -1,7 +1,7 @@
 //! A small file system in memory for a node's files, which a test fills completely. It needs the permission to mount
 //! one.
 
-use crate::test_cluster::TestCluster;
+use crate::{admin_cli::admin, test_cluster::TestCluster};
 use std::{
     fs::{self, File},
     io::{ErrorKind, Write},
@@ -70,4 +70,18 @@ impl Drop for SmallDisk {
         // Lazily, because the node may still have open files.
         drop(Command::new("umount").arg("--lazy").arg(&self.0).status());
     }
+}
+
+/// Opens case 1, and writes a file of this size to attach to it. Returns the file's path.
+///
+/// The log's file grows by 1 MiB at a time, and only then does it meet a full disk. One attachment gets there for much
+/// less processor time than thousands of creates.
+///
+/// # Panics
+/// The case or the file can't be created.
+pub fn prepare_attachment(registry: &TestCluster, kib: usize) -> String {
+    let file = registry.data_dir.with_extension("bin");
+    fs::write(&file, vec![1_u8; kib << 10]).expect("a temporary file");
+    admin(registry, "case open example.test --category other");
+    file.display().to_string()
 }

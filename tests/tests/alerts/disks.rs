@@ -3,7 +3,10 @@
 use crate::alerts::prometheus_harness::Prometheus;
 use std::{fs, process::Command, thread};
 use test_support::Deadline;
-use tests::{full_disk_tmpfs::SmallDisk, test_cluster::TestCluster};
+use tests::{
+    full_disk_tmpfs::{SmallDisk, prepare_attachment},
+    test_cluster::TestCluster,
+};
 
 /// Replaces the functions of the C library that make writes durable by slower ones.
 const SLOW: &str = r#"
@@ -21,10 +24,15 @@ fn a_full_disk_is_noticed_before_and_when_it_happens() {
     registry.kill_dev();
     let Some(disk) = SmallDisk::mount(&registry, 1) else { return };
     registry.start_node(1);
+    let file = prepare_attachment(&registry, 1024);
     disk.fill();
     prometheus.wait_firing("DiskAlmostFull");
-    prometheus.wait_firing("DiskFull");
-    disk.free_space();
+    thread::scope(|scope| {
+        // An idle node would meet the full disk only after a minute. This command waits for space, or gives up.
+        scope.spawn(|| registry.try_admin(1, &["case", "attach", "1", &file]));
+        prometheus.wait_firing("DiskFull");
+        disk.free_space();
+    });
     prometheus.wait_resolved("DiskFull");
     prometheus.wait_resolved("DiskAlmostFull");
 }

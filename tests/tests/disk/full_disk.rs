@@ -2,9 +2,9 @@
 //! lead. When there is space again, everything recovers by itself.
 
 use tests::{
-    admin_cli::{admin, admin_args},
+    admin_cli::admin_args,
     epp_session::Session,
-    full_disk_tmpfs::SmallDisk,
+    full_disk_tmpfs::{SmallDisk, prepare_attachment},
     test_cluster::{TestCluster, das, http, on_new_and_restored, whois},
 };
 
@@ -41,6 +41,7 @@ fn fill_the_disk_of_a_single_voter(mut registry: TestCluster) {
     registry.start_node(1);
     let mut session = registry.session(1, "alpha");
     session.register("before.example");
+    use_most_of_the_log_file(&registry);
     disk.fill();
     let created = until_refused(&mut session, "full");
     registry.wait_until("a full disk", || readiness(&registry, 1).contains("the disk is full"));
@@ -104,13 +105,8 @@ fn a_leader_with_a_full_disk_hands_over_and_catches_up_later() {
     assert_eq!(lost, 0);
 }
 
-/// The log's file grows by 1 MiB at a time, and only then does it meet a full disk. One attachment gets near that point
-/// for much less processor time than thousands of creates.
 fn use_most_of_the_log_file(registry: &TestCluster) {
-    let file = registry.data_dir.with_extension("bin");
-    std::fs::write(&file, vec![1_u8; 850 << 10]).unwrap();
-    admin(registry, "case open example.test --category other");
-    admin_args(registry, &["case", "attach", "1", file.to_str().unwrap()]);
+    admin_args(registry, &["case", "attach", "1", &prepare_attachment(registry, 850)]);
 }
 
 /// Creates names at node 1 while another node takes over from `full`. Returns them.
