@@ -5,7 +5,7 @@
 //! reads from left to right, so it has accepted all that stands before, and nothing is carried out.
 
 use super::{Lines, check};
-use std::process::Command;
+use std::{fs, process::Command};
 use tests::test_cluster::program;
 
 pub const FILE: &str = "commands.txt";
@@ -71,9 +71,25 @@ fn commands_and_flags_are_still_accepted() {
     }
 
     // A probe starts the program once or twice, and one help shows all lines of a command.
-    let shown = record();
+    let shown = if test_support::is_full_size() { record() } else { documented() };
     assert!(shown.contains("namingo-admin alarm list"), "the record lacks commands that only --help lists");
     check(FILE, |line| if shown.contains(line) { Ok(()) } else { probe(line) });
+}
+
+/// What the reference shows. `cli_reference_is_current` compares it with the help of every command, so this needs no
+/// start of a program.
+fn documented() -> Lines {
+    let page = fs::read_to_string(tests::package_dir().join("../docs/reference/cli.md")).unwrap();
+    let mut lines = Lines::new();
+    for section in page.split("\n#").skip(1) {
+        let (heading, help) = section.split_once("\n\n```text\n").expect(section);
+        let command = Vec::from_iter(heading.split(' ').skip(1));
+        let help = &help[help.find("\nUsage:").expect(section)..];
+        // A line of an example can look like a flag.
+        let help = help.split("\nExample").next().unwrap();
+        add_command(&command, help, &Lines::new(), &mut lines);
+    }
+    lines
 }
 
 pub fn record() -> Lines {
@@ -86,15 +102,20 @@ pub fn record() -> Lines {
 
 /// Adds what the help of a command and of its subcommands shows.
 fn describe(command: &[&str], global: &Lines, lines: &mut Lines) {
-    let name = command.join(" ");
     let help = parse(&[command, &["-h"]].concat()).unwrap();
-    lines.insert(name.clone());
+    add_command(command, &help, global, lines);
 
     // A program's own `-h` may list only the common commands.
-    let listing = if command.len() == 1 { parse(command).unwrap() } else { help.clone() };
+    let listing = if command.len() == 1 { parse(command).unwrap() } else { help };
     for subcommand in subcommands(&listing) {
         describe(&[command, &[subcommand]].concat(), global, lines);
     }
+}
+
+/// Adds a command with the arguments and flags in its help.
+fn add_command(command: &[&str], help: &str, global: &Lines, lines: &mut Lines) {
+    let name = command.join(" ");
+    lines.insert(name.clone());
 
     // A description that begins in the next line, or goes on there, is joined to its row.
     let help = help.replace("\n          ", "  ");
