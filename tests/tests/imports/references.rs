@@ -3,13 +3,9 @@
 use super::{CONTACTS, Fixture, assert_has, noted};
 use operations::migration::ImportView;
 use serde_json::Value;
-use std::{
-    collections::BTreeSet,
-    fmt::Write,
-    process::Stdio,
-    time::{Duration, Instant},
-};
-use test_support::Rng;
+use std::{collections::BTreeSet, fmt::Write, process::Stdio};
+use test_support::{Rng, by_size};
+use tests::wait_until;
 
 /// The names in a report's list of refusals or errors.
 fn names(lines: &Value) -> BTreeSet<String> {
@@ -71,10 +67,7 @@ fn an_interrupted_import_renames_the_same_contacts() {
     let run = "import run files --contact-prefix old- --reason test";
     let imports = || serde_json::from_value::<Vec<ImportView>>(fixture.json(0, "import list")).unwrap();
     let mut first = fixture.command(run).stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap();
-    let until = Instant::now() + Duration::from_secs(120);
-    while imports().first().is_none_or(|import| import.parts == 0) {
-        assert!(Instant::now() < until, "the import does not begin");
-    }
+    wait_until!(imports().first().is_some_and(|import| import.parts > 0), "the import does not begin");
     first.kill().unwrap();
     first.wait().unwrap();
     assert_has(&fixture.text(0, run), &["resumes with batch"]);
@@ -255,7 +248,8 @@ fn dry_run_and_import_refuse_the_same_objects() {
     );
     fixture.import("live");
     let mut domains = 0;
-    for seed in 0..8 {
+    let seeds: u64 = by_size(3, 8);
+    for seed in 0..seeds {
         let mut faulty = FaultyFiles { rng: Rng::new(seed + test_support::seed()), ..FaultyFiles::default() };
         faulty.write(&fixture, seed);
         let expected = faulty.refused();
@@ -277,7 +271,11 @@ fn dry_run_and_import_refuse_the_same_objects() {
         assert_eq!(absent, in_files.collect::<BTreeSet<_>>(), "seed {seed}");
         domains += import["domains"].as_u64().unwrap();
     }
-    assert!((40..310).contains(&domains), "{domains} of 320 domains came: the files need both kinds");
+    let all = 40 * seeds;
+    assert!(
+        (all / 8..all - 10).contains(&domains),
+        "{domains} of {all} domains came: the files need both kinds"
+    );
 }
 
 #[test]

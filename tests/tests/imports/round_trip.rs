@@ -6,8 +6,6 @@ use std::{
     fs,
     path::{Path, PathBuf},
     process::{Command, Output, Stdio},
-    thread::sleep,
-    time::{Duration, Instant},
 };
 use tempfile::TempDir;
 use tests::{
@@ -206,7 +204,7 @@ fn documented_commands_import_and_export_a_registry() {
 #[ignore = "system test: run with tests/run --all"]
 fn import_resumes_after_client_and_leader_are_killed() {
     let mut registry = TestCluster::start(3, 0);
-    let names = 3000;
+    let names = test_support::by_size(1100, 3000);
     {
         let workspace = Workspace::new(&registry);
         workspace.run("namingo-admin tld create moved --open --roid-suffix MOVED");
@@ -223,11 +221,7 @@ fn import_resumes_after_client_and_leader_are_killed() {
     };
     let mut importer =
         Workspace::new(&registry).command(&line).stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap();
-    let until = Instant::now() + Duration::from_secs(120);
-    while parts(&registry) < 2 {
-        assert!(Instant::now() < until, "the import does not begin");
-        sleep(Duration::from_millis(20));
-    }
+    registry.wait_until("the import begins", || parts(&registry) >= 2);
     importer.kill().unwrap();
     importer.wait().unwrap();
     let leader = registry.leader();
