@@ -26,7 +26,21 @@ fn dpkg(root: &Path) -> Command {
     let mut dpkg = Command::new("dpkg");
     // The directory is empty, so it has no dependencies, and no shell for the package's scripts.
     dpkg.arg("--root").arg(root).args(["--force-depends", "--force-script-chrootless", "--force-not-root"]);
+    // Syncing such large programs would delay the nodes of other tests.
+    dpkg.arg("--force-unsafe-io");
     dpkg
+}
+
+/// The directory with the programs to package. Their symbols are a third of the package, so only the full size has them.
+fn programs_to_package(scratch: &Path) -> PathBuf {
+    if test_support::is_full_size() {
+        return program("namingo-node").parent().unwrap().to_owned();
+    }
+
+    for name in ["namingo-node", "namingo-admin"] {
+        output(Command::new("objcopy").arg("--strip-all").arg(program(name)).arg(scratch.join(name)));
+    }
+    scratch.to_owned()
 }
 
 /// Bootstraps a cluster with the first node of the installed example, as node 2.
@@ -193,9 +207,11 @@ fn the_package_installs_works_and_is_removed() {
         return;
     }
     let dir = tempfile::tempdir().unwrap();
-    let programs = program("namingo-node").parent().unwrap().to_owned();
+    let scratch = tempfile::tempdir().unwrap();
+    let programs = programs_to_package(scratch.path());
     let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("../packaging/deb");
     output(Command::new(script).env("DPKG_DEB_COMPRESSOR_TYPE", "none").arg(&programs).arg(dir.path()));
+    drop(scratch);
     let package = files_below(dir.path()).pop().unwrap();
 
     let root = dir.path().join("root");
