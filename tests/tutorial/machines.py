@@ -51,10 +51,12 @@ def finish(process: subprocess.Popen[str], status: int | None = 0) -> str:
 
 
 def wait_for(text: str, read: Callable[[], str]) -> str:
-    deadline = time.monotonic() + TIMEOUT_S / 2
+    began = time.monotonic()
     while text not in (output := read()):
-        assert time.monotonic() < deadline, f"still no {text!r} in:\n{output}"
-        time.sleep(0.3)
+        waited = time.monotonic() - began
+        assert waited < TIMEOUT_S / 2, f"still no {text!r} in:\n{output}"
+        # A short wait ends promptly, and a long one costs little, even if each check runs `doctor`.
+        time.sleep(min(max(0.3, waited / 8), 2))
     return output
 
 

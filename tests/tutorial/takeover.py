@@ -12,13 +12,15 @@ from player import Player
 from world import Sampler
 
 NEW_DOMAIN = "rødgrød.example".encode("idna").decode()
+# Each hundred has every kind of name.
+NAMES = "700" if "NAMINGO_FULL_SIZE" in os.environ else "200"
 
 
 class Takeover(Player):
     def move(self) -> None:
         self.begin(1, 2, 3, 4)
         self.voters = [self.machines[number] for number in [1, 2, 3]]
-        self.old = OldRegistry(int(os.environ.get("NAMINGO_TUTORIAL_NAMES", "700")))
+        self.old = OldRegistry(int(os.environ.get("NAMINGO_TUTORIAL_NAMES", NAMES)))
         self.values["12345 8 2 DIGEST"] = self.old.ds["com.example"]
         self.world.delegate(["old"], self.old.ds["example"])
         self.world.resolver.wait_for("old.example.net", "kdig +short example SOA")
