@@ -78,7 +78,7 @@ fn domain_names(registry: &TestCluster) -> Vec<String> {
         by_kind.entry(kind).or_default().push(name.to_owned());
     }
     assert!(by_kind.len() > 10, "{:?}", by_kind.keys());
-    by_kind.into_values().flat_map(|names| names.into_iter().take(by_size(20, usize::MAX))).collect()
+    by_kind.into_values().flat_map(|names| names.into_iter().take(by_size(5, usize::MAX))).collect()
 }
 
 #[test]

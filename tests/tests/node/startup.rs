@@ -296,7 +296,8 @@ fn blocked_log_drops_and_counts_lines() {
     for n in 0.. {
         let created = session.create(&format!("unread{n}.example")).unwrap();
         assert_eq!(created.code, 1000, "{}", created.xml);
-        if registry.metric(1, "namingo_log_lines_lost_total") > 0.0 {
+        // The metrics cost more than a create.
+        if n % 20 == 19 && registry.metric(1, "namingo_log_lines_lost_total") > 0.0 {
             break;
         }
         assert!(Instant::now() < until, "no line was lost: nothing is proved");

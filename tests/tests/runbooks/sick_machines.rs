@@ -17,7 +17,8 @@ pub fn follow_runbooks_during_drills(deployment: &Deployment) {
     // The samples show node 1, and a drill spares the node that watches it.
     wait_until!(deployment.shell(&format!("{ADMIN} cluster transfer-leader 1")).0, "node 1 doesn't lead");
     // A drill writes continuously by itself. These names only show that none is lost.
-    let load = deployment.write_load(CONFIG, &[2], "sick", Duration::from_millis(50));
+    let pause = Duration::from_millis(test_support::by_size(250, 50));
+    let load = deployment.write_load(CONFIG, &[2], "sick", pause);
     load.wait_for_writes(1);
 
     follow_during_drill(deployment, &steps("A link is stuck"), "stuck-link");

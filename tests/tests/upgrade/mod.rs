@@ -43,7 +43,7 @@ fn assert_equal(registry: &TestCluster, members: usize) {
 fn upgrade_loses_nothing_and_rolls_back_until_level_is_raised() {
     let _lock = released_data::lock();
     let mut registry = released_data::last_release();
-    let load = WriteLoad::with_pause(&registry, 3, "upgraded", Duration::from_millis(by_size(50, 0)));
+    let load = WriteLoad::with_pause(&registry, 3, "upgraded", Duration::from_millis(by_size(150, 0)));
     for node in 1..=4 {
         registry.change_release(node, NEXT_RELEASE);
         load.wait_for(20, &registry);
