@@ -4,8 +4,18 @@
 //! and the journal keeps it. The API's idempotency keys can't do this, because only registrars have them.
 
 use crate::{page_error::PageError, request_context::RequestContext};
-use registry::{Actor, Command, Freshness, Outcome, SvTrid, Timestamp, Unavailable, engine::journal, view};
-use storage::View;
+use registry::{
+    Actor, Command, Freshness, Outcome, Reply, SvTrid, Unavailable,
+    auth::{
+        api_token,
+        sign_in::{self, CredentialEdit, LinkAction},
+    },
+    crypto::document,
+    disclosure, domain,
+    engine::journal,
+    view,
+};
+use storage::{StorageError, View};
 use tokio::sync::Mutex;
 
 /// The node in a form's svTRID, which must be the same on all nodes. No node has this id.
@@ -61,41 +71,34 @@ pub struct SentCommand {
 /// Sends a command of a request that has no review.
 ///
 /// # Errors
-/// As [`run_once`].
+/// - As [`next_svtrid`].
+/// - [`PageError::AlreadySent`]: another node was faster with the same form, so the command's secret must not be shown.
+/// - [`Unavailable::Unknown`]: it can't be read whether that is so.
 pub async fn send(ctx: &RequestContext, command: Command, by: Actor) -> Result<SentCommand, PageError> {
-    let may_repeat = is_repeatable(&command);
-    let work = move |svtrid: SvTrid| async move {
-        let outcome = ctx.send(command, by, svtrid).await?;
-        Ok::<_, PageError>(SentCommand { svtrid, outcome })
-    };
-    if may_repeat {
-        Box::pin(work(ctx.panel.services.svtrids.next())).await
-    } else {
-        Box::pin(run_once(ctx, work)).await
+    let services = &ctx.panel.services;
+    let svtrid =
+        if is_repeatable(&command) { services.svtrids.next() } else { Box::pin(next_svtrid(ctx)).await? };
+    let outcome = Box::pin(ctx.send(command.clone(), by, svtrid)).await?;
+
+    // If two nodes send a form's command at once, the registry executes one, and gives both its outcome.
+    if svtrid.node == NO_NODE
+        && let Outcome::Done(reply) = &outcome
+    {
+        let view = services.backend.view(Freshness::After(svtrid)).await;
+        let view = view.map_err(|_| Unavailable::Unknown { svtrid })?;
+        if is_secret_lost(ctx, &view, &command, reply).map_err(|_| Unavailable::Unknown { svtrid })? {
+            return Err(PageError::AlreadySent);
+        }
     }
+    Ok(SentCommand { svtrid, outcome })
 }
 
-/// Runs work that gives its first command the svTRID that it gets.
+/// The svTRID for the next command of a request that has no review. Only a form's first command gets its key.
 ///
 /// # Errors
-/// - [`PageError::AlreadySent`]: the request's form has changed something before, or at the same time at another node.
-/// - [`PageError::MaybeSent`]: the search can't tell, so the work was not begun.
-/// - [`Unavailable::Unknown`]: it can't be read which node's command was executed.
-pub async fn run_once<T, F>(ctx: &RequestContext, work: impl FnOnce(SvTrid) -> F) -> Result<T, PageError>
-where
-    F: Future<Output = Result<T, PageError>>,
-{
-    let svtrid = next_svtrid(ctx).await?;
-    let began = ctx.panel.services.backend.now();
-    let result = work(svtrid).await?;
-    if svtrid.node == NO_NODE && is_overtaken(ctx, svtrid, began).await? {
-        return Err(PageError::AlreadySent);
-    }
-    Ok(result)
-}
-
-/// Only a form's first command gets its key.
-async fn next_svtrid(ctx: &RequestContext) -> Result<SvTrid, PageError> {
+/// - [`PageError::AlreadySent`]: the request's form has changed something before.
+/// - [`PageError::MaybeSent`]: the search can't tell.
+pub async fn next_svtrid(ctx: &RequestContext) -> Result<SvTrid, PageError> {
     let services = &ctx.panel.services;
     let Some(key) = &ctx.form_key else { return Ok(services.svtrids.next()) };
     let mut is_taken = key.is_taken.lock().await;
@@ -155,14 +158,38 @@ fn next_attempt(
     Ok(next)
 }
 
-/// Whether another node was faster with the same form, so that the work since `began` only got that one's outcome. A
-/// secret in its command was then not stored.
-async fn is_overtaken(ctx: &RequestContext, svtrid: SvTrid, began: Timestamp) -> Result<bool, Unavailable> {
-    let backend = &ctx.panel.services.backend;
-    let own_time = began..=backend.now();
-    let view = backend.view(Freshness::After(svtrid)).await.map_err(|_| Unavailable::Unknown { svtrid })?;
-    let row = journal::remembered_row(&view, &svtrid).map_err(|_| Unavailable::Unknown { svtrid })?;
-
-    // There is no row if the work was refused before it reached the log.
-    Ok(row.is_some_and(|row| matches!(row.outcome, Outcome::Done(_)) && !own_time.contains(&row.issued)))
+/// Whether the state after a command lacks a secret that this node has generated for it. Each command whose page shows such
+/// a secret belongs here. For any other, it doesn't matter which node's copy was executed.
+fn is_secret_lost(
+    ctx: &RequestContext,
+    view: &View,
+    command: &Command,
+    reply: &Reply,
+) -> Result<bool, StorageError> {
+    Ok(match command {
+        Command::WebhookCreate(create) => document::by_id(view, create.secret.id)?.is_none(),
+        Command::WebhookRotate(rotate) => document::by_id(view, rotate.secret.id)?.is_none(),
+        Command::ApiTokenCreate(create) => {
+            let Some(registrar) = ctx.registrar() else { return Ok(true) };
+            api_token::of_registrar(view, registrar)?.iter().all(|token| token.hash != create.hash)
+        }
+        Command::AuthInfoIssue(issue) => {
+            let stored = domain::by_name(view, &issue.name)?.and_then(|domain| domain.authinfo);
+            // Each code has a random salt.
+            stored.map(|it| it.salt) != issue.authinfo.stored.map(|it| it.salt)
+        }
+        Command::DisclosureSubmit(submit) => {
+            let Reply::Disclosure { number, .. } = reply else { return Ok(true) };
+            disclosure::by_number(view, *number)?.is_none_or(|request| request.code != submit.code)
+        }
+        Command::CredentialsUpdate(update) => {
+            let CredentialEdit::RecoveryCodes(codes) = &update.edit else { return Ok(false) };
+            sign_in::load(view, &update.user)?.recovery_codes != *codes
+        }
+        Command::UserLinkUse(link) => {
+            let LinkAction::AcceptInvitation { recovery_codes, .. } = &link.action else { return Ok(false) };
+            sign_in::load(view, &link.name)?.recovery_codes != *recovery_codes
+        }
+        _ => false,
+    })
 }

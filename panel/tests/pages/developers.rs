@@ -1,6 +1,9 @@
 //! A registrar manages its API tokens and webhooks. No job runs here, so no endpoint is ever called.
 
-use crate::harness::{Harness, TestResponse, assert_has, assert_lacks};
+use crate::{
+    forms::repeats::assert_one_winner,
+    harness::{Harness, TestResponse, assert_has, assert_lacks},
+};
 use registry::{
     Actor, Command,
     auth::{Permission, STEP_UP_MS, api_token},
@@ -102,6 +105,21 @@ async fn the_loser_of_a_race_shows_no_secret_even_if_it_cant_read_who_won() {
     assert_has(&unknown, &["may have been saved"]);
     assert_lacks(&unknown, &["whsec_"]);
     assert_eq!(webhook::all(&harness.view()).unwrap().len(), 1);
+}
+
+#[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
+async fn of_two_nodes_with_equal_clocks_only_one_shows_a_secret() {
+    let mut harness = harness();
+    let new = "/developers/webhooks";
+    assert_one_winner(&mut harness, OWNER, new, &[("url", "https://hooks.example/")], "whsec_").await;
+
+    let path = format!("{new}/{}", webhook::id_text(webhook::all(&harness.view()).unwrap()[0].id));
+    assert_one_winner(&mut harness, OWNER, &path, &[("form", "rotate")], "whsec_").await;
+
+    let token = [("name", "shop"), ("scopes", "domain.read"), ("days", "7")];
+    assert_one_winner(&mut harness, OWNER, "/developers/tokens", &token, "nmg_").await;
+    assert_one_winner(&mut harness, OWNER, "/me/recovery-codes", &[], "recovery-codes").await;
 }
 
 #[tokio::test]

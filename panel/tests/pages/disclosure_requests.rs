@@ -1,6 +1,9 @@
 //! A disclosure request, from the form to the response: two users decide, and only what they granted is shown.
 
-use crate::harness::{Harness, REPOSITORY, TestResponse, assert_has, assert_lacks, confirm, hidden_field};
+use crate::{
+    forms::repeats::assert_one_winner,
+    harness::{Harness, REPOSITORY, TestResponse, assert_has, assert_lacks, confirm, hidden_field},
+};
 use registry::{
     Actor, Command, DisclosureId, auth,
     crypto::seal::{Keys, SECRET_LEN},
@@ -46,16 +49,18 @@ fn setup_with(tell: NotifyWhen) -> Harness {
     harness
 }
 
+const FIELDS: [(&str, &str); 7] = [
+    ("domain", "https://www.Alpha-Name.test/shoes"),
+    ("ground", "rights"),
+    ("wants-name", "yes"),
+    ("wants-email", "yes"),
+    ("why", JUSTIFICATION),
+    ("name", "Rita Rights"),
+    ("email", "rita@example.net"),
+];
+
 pub async fn send_request(harness: &Harness, more: &[(&str, &str)]) -> TestResponse {
-    let mut fields = vec![
-        ("domain", "https://www.Alpha-Name.test/shoes"),
-        ("ground", "rights"),
-        ("wants-name", "yes"),
-        ("wants-email", "yes"),
-        ("why", JUSTIFICATION),
-        ("name", "Rita Rights"),
-        ("email", "rita@example.net"),
-    ];
+    let mut fields = FIELDS.to_vec();
     fields.retain(|(name, _)| more.iter().all(|(other, _)| other != name));
     fields.extend(more);
     harness.post("", "/disclosure/new", &fields).await
@@ -93,6 +98,13 @@ async fn decide(harness: &Harness, user_name: &str, act: &str, fields: &[(&str, 
         return preview;
     }
     harness.post(user_name, "/apply", &[("ticket", &hidden_field(&preview, "ticket"))]).await
+}
+
+#[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
+async fn of_two_nodes_with_equal_clocks_only_one_shows_a_collection_code() {
+    let mut harness = setup();
+    assert_one_winner(&mut harness, "", "/disclosure/new", &FIELDS, "<code").await;
 }
 
 #[tokio::test]

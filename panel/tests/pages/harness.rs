@@ -268,9 +268,8 @@ impl Harness {
         self.app = app(self.services.clone(), memory);
     }
 
-    /// The next request reaches another node, a moment later. It reads `state`, so it races with all commands since.
+    /// The next request reaches another node, with the same time. It reads `state`, so it races with all commands since.
     pub fn race_from(&mut self, state: View) {
-        self.advance(1);
         self.restart_panel();
         *self.read_faults.state_before.lock() = Some(state);
     }

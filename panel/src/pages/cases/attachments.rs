@@ -14,7 +14,7 @@ use operations::{
     Query, Workflow,
     cases::{AttachCaseFile, AttachmentView, CaseFile, DomainCaseDetails, DownloadCaseFile, EraseCaseFile},
 };
-use registry::{SvTrid, cases};
+use registry::{Refusal, cases};
 
 form! {
     struct UploadForm {
@@ -83,14 +83,16 @@ pub async fn upload(ctx: RequestContext) -> PageResult {
 
     let content = UploadForm::parse(&ctx)?.file;
     let request = AttachCaseFile { number, file: CaseFile { name: name.into(), content } };
-    let context = ctx.operation_context()?;
-    let attach = move |svtrid: SvTrid| async move {
-        let context = context.with_first_svtrid(svtrid);
-        // A task of its own finishes the upload even if the browser goes away.
-        tokio::spawn(async move { request.execute(&context).await }).await.map_err(PageError::internal)
-    };
-    match Box::pin(form_key::run_once(&ctx, attach)).await? {
+    let svtrid = form_key::next_svtrid(&ctx).await?;
+    let context = ctx.operation_context()?.with_first_svtrid(svtrid);
+    // A task of its own finishes the upload even if the browser goes away.
+    let task = tokio::spawn(async move { request.execute(&context).await });
+    match task.await.map_err(PageError::internal)? {
         Ok(attached) => Ok(preview::redirect_when_visible(&ctx, &path(number), attached.svtrid).await),
+        // The case exists, so the attachment is missing: another node was faster, and has begun it under its own ID.
+        Err(error) if matches!(error.refusal.as_deref(), Some(Refusal::NotFound { .. })) => {
+            Err(PageError::AlreadySent)
+        }
         Err(error) => Ok(PageResponse::InvalidForm(Box::new(form.alert(preview::error_alert(&ctx, error)?)))),
     }
 }

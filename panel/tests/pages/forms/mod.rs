@@ -3,7 +3,7 @@
 mod advice;
 mod limits;
 mod reasons;
-mod repeats;
+pub mod repeats;
 mod stored_values;
 mod typed_input;
 mod untouched_fields;
