@@ -4,8 +4,6 @@
 //!
 //! The registry's rules are not here: the node refuses what is not allowed.
 
-#![cfg_attr(test, allow(clippy::disallowed_methods, reason = "the files of tests need no sync"))]
-
 mod commands;
 mod dry_run;
 mod guesses;

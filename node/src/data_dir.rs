@@ -268,6 +268,7 @@ fn ensure_owner(dir: &Path, owner: &str) -> Result<(), FatalError> {
 }
 
 #[cfg(test)]
+#[allow(clippy::disallowed_methods, reason = "the files of tests need no sync")]
 mod tests {
     use super::*;
 

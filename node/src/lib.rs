@@ -14,8 +14,6 @@
 //!
 //! Not here: rules of the registry, wire formats, consensus. See `docs/explanation/architecture.md`.
 
-#![cfg_attr(test, allow(clippy::disallowed_methods, reason = "the files of tests need no sync"))]
-
 mod automatic_upgrade;
 mod backups;
 mod certificates;

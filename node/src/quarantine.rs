@@ -34,6 +34,7 @@ pub fn ensure_not_quarantined(dir: &Path, id: u64) -> Result<(), FatalError> {
 }
 
 #[cfg(test)]
+#[allow(clippy::disallowed_methods, reason = "the files of tests need no sync")]
 mod tests {
     use super::*;
 

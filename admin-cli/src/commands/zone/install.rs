@@ -224,6 +224,7 @@ fn replace(path: &Path, text: &str, group: u32) -> io::Result<()> {
 }
 
 #[cfg(test)]
+#[allow(clippy::disallowed_methods, reason = "the files of tests need no sync")]
 mod tests {
     use super::*;
     use std::{fs, os::unix::fs::MetadataExt};
