@@ -85,7 +85,7 @@ pub fn simulate_next_level(since: fn(&Command) -> u8) {
 
 /// The cluster's feature level.
 pub fn current(db: &impl Read) -> Result<u8, StorageError> {
-    Ok(db.get(&LEVEL, &0)?.map_or(FIRST, |level| u8::try_from(level).unwrap_or(u8::MAX)))
+    Ok(db.get_shared(&LEVEL, 0)?.map_or(FIRST, |level| u8::try_from(*level).unwrap_or(u8::MAX)))
 }
 
 /// Whether the state is a registry below [`OLDEST_SERVED`]. That of a new cluster has no registry yet.

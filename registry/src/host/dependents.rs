@@ -100,7 +100,7 @@ pub(crate) fn note_earlier_purges(ctx: &mut RuleContext<'_>) -> Result<(), Stora
 
 /// Whether [`has_leftover_dependents`] can hold for any name.
 pub(crate) fn may_have_leftovers(db: &impl Read) -> Result<bool, StorageError> {
-    Ok(*db.cached(LEVEL.meta(), |db| db.has(&LEVEL, &COMPLETE_PURGES_SINCE))?)
+    Ok(db.get_shared(&LEVEL, COMPLETE_PURGES_SINCE)?.is_some())
 }
 
 /// Whether the next registrant of a free name might control domains that a purge before feature level 6 left with it.

@@ -24,7 +24,7 @@ pub struct RestoreHold {
 
 /// Since when outgoing effects are held back; `None`: they are not.
 pub fn since(db: &impl Read) -> Result<Option<Timestamp>, StorageError> {
-    Ok(db.get(&REPOSITORY, &0)?.and_then(|repository| repository.held_since))
+    Ok(db.get_shared(&REPOSITORY, 0)?.and_then(|repository| repository.held_since))
 }
 
 impl Rule for RestoreHold {
