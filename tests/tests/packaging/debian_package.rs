@@ -26,8 +26,6 @@ fn dpkg(root: &Path) -> Command {
     let mut dpkg = Command::new("dpkg");
     // The directory is empty, so it has no dependencies, and no shell for the package's scripts.
     dpkg.arg("--root").arg(root).args(["--force-depends", "--force-script-chrootless", "--force-not-root"]);
-    // Syncing such large programs would delay the nodes of other tests.
-    dpkg.arg("--force-unsafe-io");
     dpkg
 }
 
