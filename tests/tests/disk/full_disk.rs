@@ -41,7 +41,6 @@ fn fill_the_disk_of_a_single_voter(mut registry: TestCluster) {
     registry.start_node(1);
     let mut session = registry.session(1, "alpha");
     session.register("before.example");
-    use_most_of_the_log_file(&registry);
     disk.fill();
     let created = until_refused(&mut session, "full");
     registry.wait_until("a full disk", || readiness(&registry, 1).contains("the disk is full"));
