@@ -15,6 +15,7 @@ mod newest;
 mod prune;
 mod recent;
 mod rivals;
+mod running;
 mod single_task;
 
 pub use check::has_seen_location;
@@ -133,6 +134,8 @@ pub struct BackupService {
 struct BackupState {
     running: bool,
     begun: u64,
+    /// The location of a backup that was requested while another one ran.
+    next_request: Option<BackupLocation>,
     failure: Option<String>,
     /// How many gaps this node has found in the saved log. Entries after a gap need a new backup.
     gaps: u64,
@@ -163,40 +166,6 @@ struct BackupState {
 impl BackupState {
     fn has_rival(&self) -> bool {
         matches!(self.rival, Some(Probe::Failed(_)))
-    }
-}
-
-/// The one backup that a node makes at a time. It ends with this value, even if its job is cancelled.
-struct RunningBackup {
-    backups: Arc<BackupService>,
-    failure: Option<String>,
-}
-
-impl Drop for RunningBackup {
-    fn drop(&mut self) {
-        let mut state = self.backups.state.lock();
-        state.running = false;
-        state.needs_prune |= self.failure.is_none();
-        state.failure = self.failure.take();
-    }
-}
-
-impl RunningBackup {
-    async fn create(
-        mut self,
-        location: &BackupLocation,
-        is_requested: bool,
-    ) -> Result<BackupManifest, BackupError> {
-        // Read the count first: this backup may not cover a gap that appears while it runs.
-        let gaps = self.backups.state.lock().gaps;
-        let created = self.backups.create(location, is_requested).await;
-        if created.is_ok() {
-            let mut state = self.backups.state.lock();
-            state.gaps_covered = gaps;
-            state.needs_backup = false;
-        }
-        self.failure = created.as_ref().err().map(ToString::to_string);
-        created
     }
 }
 
@@ -290,16 +259,9 @@ impl BackupService {
         Ok(self.open_location().await?.with_progress(move || progress.report()))
     }
 
-    /// Starts a backup, unless one is in progress.
+    /// Starts a backup, now or after the one in progress.
     pub async fn start_backup(self: &Arc<Self>) -> Result<BackupStatus, BackupServiceError> {
-        let location = self.open_location().await?;
-        if let Some(running) = self.try_start() {
-            tokio::spawn(async move {
-                if let Err(reason) = running.create(&location, true).await {
-                    tracing::error!(%reason, "no backup was made");
-                }
-            });
-        }
+        self.request(self.open_location().await?);
         self.status().await
     }
 
@@ -322,16 +284,6 @@ impl BackupService {
     pub async fn catalog(&self) -> Result<BackupCatalog, BackupServiceError> {
         let location = self.open_location().await?;
         Ok(self.catalogs.load(location).await?)
-    }
-
-    /// `None` if a backup is in progress.
-    fn try_start(self: &Arc<Self>) -> Option<RunningBackup> {
-        let mut state = self.state.lock();
-        if std::mem::replace(&mut state.running, true) {
-            return None;
-        }
-        state.begun += 1;
-        Some(RunningBackup { backups: self.clone(), failure: Some("it timed out".to_owned()) })
     }
 
     /// Automatic backups go on in a location that has lost its files, but write no new marker there. So every node

@@ -5,7 +5,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
-/// Starts a backup at this node, unless it is already making one. Poll `backup/status` until it is finished.
+/// Starts a backup at this node, after any that is in progress. Poll `backup/status` until it is finished.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CreateBackup {}
@@ -34,7 +34,7 @@ pub struct BackupStatus {
     pub place: String,
     /// Whether the node is making one now.
     pub running: bool,
-    /// How many it has started since the node's start.
+    /// How many times it has begun to make backups since the node's start.
     pub begun: u64,
     /// Why the node's last backup failed.
     #[serde(default, skip_serializing_if = "Option::is_none")]

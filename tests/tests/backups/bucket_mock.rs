@@ -30,6 +30,8 @@ pub struct BucketState {
     pub is_silent: bool,
     /// The key for which each download gets the status 500.
     pub failing: Option<String>,
+    /// While this is set, no backup can finish.
+    pub holds_manifests: bool,
     /// So many further requests see `unmounted` instead of `objects`.
     pub unmounted_requests: usize,
     unmounted: Objects,
@@ -98,12 +100,12 @@ pub fn is_manifest(key: &str) -> bool {
     key.contains("/history/state/") && key.ends_with("/backup.json")
 }
 
-fn serve(mut stream: &TcpStream, state: &Mutex<BucketState>) -> io::Result<()> {
+fn serve(mut stream: &TcpStream, shared: &Mutex<BucketState>) -> io::Result<()> {
     stream.set_nodelay(true)?;
     let mut reader = BufReader::new(stream);
     loop {
         let request = Request::read(&mut reader)?;
-        let mut state = state.lock();
+        let mut state = shared.lock();
         if state.is_silent {
             continue;
         }
@@ -111,6 +113,9 @@ fn serve(mut stream: &TcpStream, state: &Mutex<BucketState>) -> io::Result<()> {
         let delay = state.delay;
         drop(state);
 
+        while request.method == "PUT" && is_manifest(&request.key) && shared.lock().holds_manifests {
+            thread::sleep(Duration::from_millis(10));
+        }
         thread::sleep(delay);
         let mut response = format!(
             "HTTP/1.1 {status} Status\r\nETag: {}\r\nLast-Modified: Mon, 04 Jan 2027 12:00:00 GMT\r\n\

@@ -230,3 +230,29 @@ fn each_user_of_the_location_copes_with_each_behaviour() {
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n\n"));
 }
+
+#[test]
+#[ignore = "system test: run with tests/run --all"]
+fn a_backup_that_is_requested_during_another_has_the_last_write() {
+    let mut server = Server::new();
+    server.start();
+    let Server { deployment, bucket, .. } = &server;
+    wait_for_finding(deployment, ADMIN, "ok backup:");
+    let write_and_back_up = |name: &str| {
+        server.run(&format!("{ADMIN} domain create {name} --registrar alpha && {ADMIN} backup create"))
+    };
+    let before = bucket.manifests().len();
+    bucket.state().holds_manifests = true;
+
+    let report = thread::scope(|scope| {
+        scope.spawn(|| write_and_back_up("first.example"));
+        wait_until!(bucket.manifests().len() > before, "the first backup has not begun");
+        let second = scope.spawn(|| write_and_back_up("second.example"));
+        let requests = || deployment.example.log(1).matches("backup/create").count();
+        wait_until!(requests() == 2, "the second backup was not requested");
+        bucket.state().holds_manifests = false;
+        second.join().unwrap()
+    });
+    assert!(matches(CREATED, &report), "{report}");
+    assert_eq!(bucket.manifests().len(), before + 2, "{report}");
+}
