@@ -3,7 +3,9 @@
 use super::{Provenance, resolver::Resolver};
 use crate::{
     ContactId, Feature,
-    contact::{Contact, PreparedContact, are_supported, by_handle, is_handle, write},
+    contact::{
+        Contact, PreparedContact, are_supported, by_handle, is_handle, write, write_for_import_dry_run,
+    },
     engine::{
         refusal::{Refusal, RuleError},
         rule::RuleContext,
@@ -94,6 +96,9 @@ impl ImportedContact {
         };
 
         let id = ContactId(ctx.next_id());
+        if resolver.is_dry_run {
+            return Ok(write_for_import_dry_run(ctx, id, &mut new)?);
+        }
         Ok(write(ctx, id, None, Some(&mut new))?)
     }
 }

@@ -184,7 +184,11 @@ impl ImportedDomain {
         // The ROID and the id are taken last: the batch goes on after a refused item, without undoing its writes.
         resolved.reserve_roid(ctx);
         new.id = DomainId(ctx.next_id());
-        write(ctx, &name, None, Some(&mut new))?;
+        if resolver.is_dry_run {
+            domain::write_for_import_dry_run(ctx, &name, &mut new)?;
+        } else {
+            write(ctx, &name, None, Some(&mut new))?;
+        }
         end_omission(ctx, &tld, name.label())?;
         if let Some(table) = &self.idn_table {
             idn::sync_label(ctx, tld.id, name.label(), Some(table))?;
