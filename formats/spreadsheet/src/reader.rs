@@ -216,8 +216,9 @@ impl<'a> TableReader<'a> {
             return Err(record.refused(Error::in_row(line, message)));
         }
 
+        let literal_titles: Vec<&str> = escaped.split('/').map(trim).collect();
         let is_literal = |at: usize, header: &[String]| {
-            header.get(at).is_some_and(|name| escaped.split('/').any(|listed| trim(listed) == name))
+            header.get(at).is_some_and(|title| literal_titles.contains(&title.as_str()))
         };
         let has_break = |(at, cell): (usize, &String)| has_line_break(cell) && !is_literal(at, self.header());
 

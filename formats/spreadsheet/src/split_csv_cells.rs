@@ -185,6 +185,13 @@ pub(crate) fn is_padding(c: char) -> bool {
 }
 
 pub(crate) fn trim(text: &str) -> &str {
+    // Each cell is trimmed several times, and few have padding.
+    if let [first, .., last] = text.as_bytes()
+        && first.is_ascii_graphic()
+        && last.is_ascii_graphic()
+    {
+        return text;
+    }
     text.trim_matches(is_padding)
 }
 

@@ -186,6 +186,10 @@ fn reserved(row: &Cells<'_>) -> Result<ReservedRecord, RecordError> {
 
 fn contact(row: &Cells<'_>) -> Result<ContactRecord, RecordError> {
     let postal = |prefix: &str, is_local| {
+        // Most files have only one of the two forms.
+        if !row.columns.iter().any(|column| column.starts_with(prefix)) {
+            return None;
+        }
         let name = row.get(&[prefix, "name"].concat());
         let org = row.get(&[prefix, "org"].concat());
         let address = row.address(prefix);
