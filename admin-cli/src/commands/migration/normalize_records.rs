@@ -42,7 +42,7 @@ impl SourceArgs {
                     notes.push(note(Ignored, "has data of a transfer, which only its domain keeps here"));
                 }
                 self.normalize_provenance(&mut host.past, false, notes);
-                if remove_duplicates(&mut host.addresses, |address| address.to_ascii_lowercase()) {
+                if remove_duplicates(&mut host.addresses, |one, other| one.eq_ignore_ascii_case(other)) {
                     notes.push(note(Ignored, "has an address twice"));
                 }
             }
@@ -83,10 +83,10 @@ impl SourceArgs {
             domain.contacts.clear();
             notes.push(note(Ignored, "loses its registrant and its contacts (--without-contacts)"));
         }
-        let has_duplicates = remove_duplicates(&mut domain.hosts, Clone::clone)
-            | remove_duplicates(&mut domain.contacts, |(role, id)| (role.clone(), id.to_ascii_lowercase()))
-            | remove_duplicates(&mut domain.ds, Clone::clone)
-            | remove_duplicates(&mut domain.keys, Clone::clone);
+        let has_duplicates = remove_duplicates(&mut domain.hosts, PartialEq::eq)
+            | remove_duplicates(&mut domain.contacts, is_same_contact)
+            | remove_duplicates(&mut domain.ds, PartialEq::eq)
+            | remove_duplicates(&mut domain.keys, PartialEq::eq);
         if has_duplicates {
             notes.push(note(Ignored, "has a name server, a contact or a DNSSEC record twice"));
         }
@@ -169,19 +169,21 @@ pub(super) fn loses_hold(provenance: &RecordMeta) -> bool {
     has(&provenance.computed, "serverHold") && !stays_out
 }
 
+fn is_same_contact((role, id): &(String, String), (other_role, other_id): &(String, String)) -> bool {
+    role == other_role && id.eq_ignore_ascii_case(other_id)
+}
+
 /// Returns whether there were any. Longer lists than any object can have stay as they are, and are refused later.
-fn remove_duplicates<T, K: PartialEq>(list: &mut Vec<T>, key: impl Fn(&T) -> K) -> bool {
+fn remove_duplicates<T>(list: &mut Vec<T>, is_same: impl Fn(&T, &T) -> bool) -> bool {
     let before = list.len();
-    let mut seen = Vec::new();
     if !(2..=100).contains(&before) {
         return false;
     }
-    list.retain(|item| {
-        let key = key(item);
-        let is_new = !seen.contains(&key);
-        seen.push(key);
-        is_new
-    });
+    for n in (1..before).rev() {
+        if list[..n].iter().any(|earlier| is_same(earlier, &list[n])) {
+            list.remove(n);
+        }
+    }
     list.len() < before
 }
 
@@ -195,4 +197,22 @@ fn normalize_name(name: &mut String, notes: &mut Vec<Note>) {
         }
     }
     *name = canonical;
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_first_of_repeated_contacts_stays_in_its_place() {
+        let contact = |role: &str, id: &str| (role.to_owned(), id.to_owned());
+        let kept = [contact("tech", "Ada"), contact("admin", "ada"), contact("tech", "bob")];
+        let mut contacts = kept.to_vec();
+        assert!(!remove_duplicates(&mut contacts, is_same_contact));
+
+        contacts.insert(2, contact("tech", "ADA"));
+        contacts.push(contact("tech", "ada"));
+        assert!(remove_duplicates(&mut contacts, is_same_contact));
+        assert_eq!(contacts, kept);
+    }
 }
