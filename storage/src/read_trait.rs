@@ -208,6 +208,19 @@ fn skip_value(_: &[u8]) -> Result<(), StorageError> {
     Ok(())
 }
 
+/// Stands for any key, and decodes nothing.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct SkippedKey;
+
+impl Key for SkippedKey {
+    fn encode(&self, _: &mut Vec<u8>) {}
+
+    fn decode(bytes: &mut &[u8]) -> Result<SkippedKey, StorageError> {
+        *bytes = &[];
+        Ok(SkippedKey)
+    }
+}
+
 /// A large record, of which many commands need only a few values. See [`Read::summary`].
 pub trait Summarize: Record {
     type Summary: Serialize + DeserializeOwned;
@@ -340,6 +353,18 @@ pub trait Read: RawRead {
     ) -> impl Iterator<Item = Result<K, StorageError>> {
         rows(self.source(), t.meta(), bounds(&r), Direction::Descending, skip_value)
             .map(|r| r.map(|(k, ())| k))
+    }
+
+    /// How many keys an index has in `r`, up to `max`. Cheaper than `keys`, because they are not decoded.
+    fn count_keys<K: Key>(
+        &self,
+        t: &Index<K>,
+        r: impl RangeBounds<K>,
+        max: usize,
+    ) -> Result<usize, StorageError> {
+        let keys =
+            rows::<SkippedKey, ()>(self.source(), t.meta(), bounds(&r), Direction::Ascending, skip_value);
+        keys.take(max).try_fold(0, |count, key| key.map(|_| count + 1))
     }
 
     /// Returns what `make` computes from a whole table, and caches it until the table changes. For tables that every

@@ -156,6 +156,9 @@ fn read_all(db: &impl Read) -> Model {
     let mut back: Vec<(u16, u64)> = db.keys_rev(&BY_NUMBER, ..).map(Result::unwrap).collect();
     back.reverse();
     assert_eq!(numbers, back);
+    for max in [2, usize::MAX] {
+        assert_eq!(db.count_keys(&BY_NUMBER, .., max).unwrap(), numbers.len().min(max));
+    }
     assert!(numbers.iter().all(|k| db.contains(&BY_NUMBER, k).unwrap()));
     assert!(!db.contains(&BY_NUMBER, &(9, 9)).unwrap());
     assert!(db.get(&NAMES, &("zz".to_owned(), 0)).unwrap().is_none());

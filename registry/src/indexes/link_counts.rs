@@ -341,9 +341,9 @@ fn uncounted_links<I: ObjectId>(
     if db.has(&COUNTED_OBJECT, &object)? {
         return Ok(0);
     }
-    let domains = db.keys(index, id.name_keys()).map(|key| key.map(drop));
-    let applications = db.keys(&APPLICATION_LINK, (object, 0)..=(object, u64::MAX)).map(|key| key.map(drop));
-    domains.chain(applications).take(max).try_fold(0, |count, link| link.map(|()| count + 1))
+    let domains = db.count_keys(index, id.name_keys(), max)?;
+    let applications = db.count_keys(&APPLICATION_LINK, (object, 0)..=(object, u64::MAX), max - domains)?;
+    Ok(domains + applications)
 }
 
 fn begin_counting<I: ObjectId>(
