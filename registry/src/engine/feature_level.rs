@@ -23,7 +23,10 @@ use crate::{
     zone::{ZoneDecide, ZoneDecision},
 };
 use serde::{Deserialize, Serialize, Serializer};
-use std::sync::OnceLock;
+use std::{
+    collections::BTreeMap,
+    sync::{Arc, OnceLock},
+};
 use storage::{Read, StorageError, codec};
 
 pub use storage::codec::{FIRST, NEWEST, readable};
@@ -85,7 +88,13 @@ pub fn simulate_next_level(since: fn(&Command) -> u8) {
 
 /// The cluster's feature level.
 pub fn current(db: &impl Read) -> Result<u8, StorageError> {
-    Ok(db.get_shared(&LEVEL, 0)?.map_or(FIRST, |level| u8::try_from(*level).unwrap_or(u8::MAX)))
+    Ok(stored(db, 0)?.map_or(FIRST, |level| u8::try_from(level).unwrap_or(u8::MAX)))
+}
+
+/// A row of the level's table. Each command asks many times, on several threads, so this takes no lock.
+pub(crate) fn stored(db: &impl Read, key: u8) -> Result<Option<u64>, StorageError> {
+    let rows: Arc<BTreeMap<u8, u64>> = db.cached(LEVEL.meta(), |db| db.range(&LEVEL, ..).collect())?;
+    Ok(rows.get(&key).copied())
 }
 
 /// Whether the state is a registry below [`OLDEST_SERVED`]. That of a new cluster has no registry yet.

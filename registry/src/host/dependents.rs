@@ -5,6 +5,7 @@ use crate::{
     DomainName, HostId, ObjectId,
     domain::{self, links},
     engine::{
+        feature_level,
         rule::RuleContext,
         tables::{DOMAIN_HOST, HOST_SUPERORDINATE, LEVEL},
     },
@@ -100,13 +101,13 @@ pub(crate) fn note_earlier_purges(ctx: &mut RuleContext<'_>) -> Result<(), Stora
 
 /// Whether [`has_leftover_dependents`] can hold for any name.
 pub(crate) fn may_have_leftovers(db: &impl Read) -> Result<bool, StorageError> {
-    Ok(db.get_shared(&LEVEL, COMPLETE_PURGES_SINCE)?.is_some())
+    Ok(feature_level::stored(db, COMPLETE_PURGES_SINCE)?.is_some())
 }
 
 /// Whether the next registrant of a free name might control domains that a purge before feature level 6 left with it.
 /// Later purges don't count, or anybody could reserve a dropped name by naming a server below it.
 pub(crate) fn has_leftover_dependents(db: &impl Read, name: &DomainName) -> Result<bool, StorageError> {
-    let Some(since) = db.get(&LEVEL, &COMPLETE_PURGES_SINCE)? else { return Ok(false) };
+    let Some(since) = feature_level::stored(db, COMPLETE_PURGES_SINCE)? else { return Ok(false) };
     if domain::last_purge(db, name)?.is_none_or(|(index, _)| index > since) {
         return Ok(false);
     }

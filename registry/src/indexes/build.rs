@@ -98,7 +98,8 @@ impl BuildProgress {
 
 /// `None` below the feature level of the indexes.
 pub fn progress(db: &impl Read) -> Result<Option<BuildProgress>, StorageError> {
-    db.get(&INDEX_BUILD, &0)
+    let stored = db.cached(INDEX_BUILD.meta(), |db| db.get(&INDEX_BUILD, &0))?;
+    Ok(Option::clone(&stored))
 }
 
 /// Whether the indexes of objects are complete: all but those of the journal.
