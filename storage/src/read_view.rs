@@ -42,7 +42,9 @@ impl Layers {
     /// Nobody removes the mark, so it is enough that a layer has anything of its table.
     pub(crate) fn is_public(&self) -> bool {
         let Some(slot) = self.state_file.catalog.public_mark else { return false };
-        self.state_file.table(slot).is_some() || self.maps(slot).next().is_some()
+        self.state_file.table(slot).is_some()
+            || self.active.map(slot).is_some()
+            || self.flushing.as_ref().is_some_and(|frozen| frozen.rows.map(slot).is_some())
     }
 
     /// Callers don't report this error, because nothing is wrong with the node.
