@@ -116,8 +116,12 @@ impl ContactSource {
         }
     }
 
+    pub(super) fn may_be_named(&self) -> bool {
+        may_be_named(&self.public)
+    }
+
     pub(super) fn is_named(&self, claims: Claims) -> bool {
-        may_be_named(&self.public) && self.fields(claims).identity.is_some()
+        self.may_be_named() && self.fields(claims).identity.is_some()
     }
 
     pub(super) fn forms(&self, tlds: &TldCache, uses: BTreeSet<ContactUse>) -> ContactForms {

@@ -120,6 +120,9 @@ fn first_stored_id(db: &View, from: ContactId) -> Result<Option<ContactId>, Stor
 fn names_contact(deriver: &Deriver<'_>, id: ContactId, name: &DomainName) -> Result<bool, StorageError> {
     let contact = deriver.contact(id)?;
     let LinkedContact::Inline(source) = &*contact else { return Ok(false) };
+    if !source.may_be_named() {
+        return Ok(false);
+    }
     if source.is_named(Claims::NONE) {
         return Ok(true);
     }
