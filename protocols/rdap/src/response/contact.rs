@@ -1,7 +1,7 @@
 //! Contacts, on their own and in a domain's response, with the data that each discloses. A TLD with minimum data has none.
 
 use registry::{
-    contact::{ContactRole, PublicPostal},
+    contact::{ContactRole, PublicContact, PublicPostal},
     view::{PublicDomain, PublicDomainContact, PublicEntity},
 };
 
@@ -98,7 +98,9 @@ impl ResponseContext<'_> {
         }
 
         append(out, [r#","roles":[""#, role.as_str(), r#""],"vcardArray":"#]);
-        if let Some(form) = form {
+        if let Some(postal) = only_region(&contact.public) {
+            write_region_card(out, postal, form);
+        } else if let Some(form) = form {
             let mut card = card(contact);
             card.contact_uri(form);
             encode_onto(out, &card);
@@ -148,5 +150,100 @@ fn address(postal: &PublicPostal) -> Address<'_> {
         region: postal.state.as_deref().unwrap_or_default(),
         code: postal.postal_code.as_deref().unwrap_or_default(),
         country: &postal.country,
+    }
+}
+
+/// The address of a contact that shows nothing but its country and its state.
+fn only_region(public: &PublicContact) -> Option<&PublicPostal> {
+    let postal = public.preferred()?;
+    let details = [
+        &postal.name,
+        &postal.org,
+        &postal.city,
+        &postal.postal_code,
+        &public.email,
+        &public.voice,
+        &public.fax,
+    ];
+    (postal.street.is_empty() && details.into_iter().all(Option::is_none)).then_some(postal)
+}
+
+/// Writes the [`card`] of such a contact. Most are like that, and an edge has no cached card for those in a domain's row.
+fn write_region_card(out: &mut Vec<u8>, postal: &PublicPostal, form: Option<&str>) {
+    append(out, [r#"["vcard",[["version",{},"text","4.0"],["fn",{},"text",""],["adr",{"cc":""#]);
+    append_escaped(out, &postal.country);
+    append(out, [r#""},"text",["","","","",""#]);
+    append_escaped(out, postal.state.as_deref().unwrap_or_default());
+    append(out, [r#"","",""]]"#]);
+
+    if let Some(form) = form {
+        append(out, [r#",["contact-uri",{},"uri",""#]);
+        append_escaped(out, form);
+        append(out, [r#""]"#]);
+    }
+    append(out, ["]]"]);
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use registry::{contact::PostalInfoType, view::EncodedForm};
+
+    fn undisclosed(state: Option<&str>) -> PublicDomainContact {
+        let postal = PublicPostal {
+            kind: PostalInfoType::Int,
+            name: None,
+            org: None,
+            street: Vec::new(),
+            city: None,
+            state: state.map(str::to_owned),
+            postal_code: None,
+            country: "NL".to_owned(),
+        };
+        let public = PublicContact {
+            postal: vec![postal],
+            voice: None,
+            fax: None,
+            email: None,
+            disclose: None,
+            legal: None,
+        };
+        PublicDomainContact { roid: None, is_queryable: false, public, encoded: EncodedForm::default() }
+    }
+
+    #[test]
+    fn a_card_with_only_a_region_is_written_like_any_other() {
+        for state in [None, Some("Frysl\u{e2}n \"\\\n")] {
+            for form in [None, Some("https://panel.example/\"/message?domain=a.example")] {
+                let contact = undisclosed(state);
+                let mut expected = card(&contact);
+                if let Some(form) = form {
+                    expected.contact_uri(form);
+                }
+
+                let mut written = Vec::new();
+                write_region_card(&mut written, only_region(&contact.public).unwrap(), form);
+                assert_eq!(String::from_utf8(written).unwrap(), serde_json::to_string(&expected).unwrap());
+            }
+        }
+    }
+
+    #[test]
+    fn any_disclosed_element_needs_the_whole_card() {
+        let disclosures: [fn(&mut PublicContact, String); 8] = [
+            |public, text| public.postal[0].name = Some(text),
+            |public, text| public.postal[0].org = Some(text),
+            |public, text| public.postal[0].street.push(text),
+            |public, text| public.postal[0].city = Some(text),
+            |public, text| public.postal[0].postal_code = Some(text),
+            |public, text| public.email = Some(text),
+            |public, text| public.voice = Some(text),
+            |public, text| public.fax = Some(text),
+        ];
+        for disclose in disclosures {
+            let mut public = undisclosed(None).public;
+            disclose(&mut public, "x".to_owned());
+            assert_eq!(only_region(&public), None);
+        }
     }
 }
