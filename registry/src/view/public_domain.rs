@@ -107,11 +107,19 @@ pub fn domain(db: &View, cache: &ViewCache, name: &DomainName) -> Result<Option<
     let registrar = cache.registrar(db, domain.sponsor)?;
 
     let linked = LinkedObjects { db, cache, name, suffix: &repository.roid_suffix };
-    let mut registrant = None;
+    let mut registrant: Option<Arc<PublicDomainContact>> = None;
+    let mut inline_registrant = None;
     let mut contacts = Vec::new();
     for (role, link) in domain.contacts() {
         match role {
-            None => registrant = linked.contact(link, Claims::from(&policy.publish))?,
+            None => {
+                registrant = linked.contact(link, Claims::from(&policy.publish))?;
+                inline_registrant = matches!(link, ContactLink::Inline(_)).then_some(link);
+            }
+            // Unnamed contacts often look alike, and one copy serves them all.
+            Some(role) if inline_registrant == Some(link) => {
+                contacts.extend(registrant.clone().map(|contact| (role, contact)));
+            }
             // What a TLD publishes of legal persons applies to the registrant alone.
             Some(role) => contacts.extend(linked.contact(link, Claims::NONE)?.map(|contact| (role, contact))),
         }
