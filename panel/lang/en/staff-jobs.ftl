@@ -48,6 +48,7 @@ attachment-add = Attach file
 attachment-erase = Erase file
 attachment-none = No files yet. Attach an order or a screenshot.
 attachment-incomplete = Incomplete upload
+attachment-erased-meanwhile = Someone erased the file during the upload, so it isn’t attached.
 attachment-hint = Up to 10 MiB. Files are encrypted, visible only to staff, and erased a year after the case is closed.
 privacy-kind-case-file = File in case
 privacy-kept-attachment = Read the file, then erase it in its case

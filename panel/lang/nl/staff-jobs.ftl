@@ -48,6 +48,7 @@ attachment-add = Bestand toevoegen
 attachment-erase = Bestand wissen
 attachment-none = Nog geen bestanden. Voeg een bevel of schermafbeelding toe.
 attachment-incomplete = Onvolledige upload
+attachment-erased-meanwhile = Iemand heeft het bestand tijdens de upload gewist. Het is daarom niet bijgevoegd.
 attachment-hint = Maximaal 10 MiB. Bestanden zijn versleuteld, alleen zichtbaar voor medewerkers en worden een jaar na sluiting gewist.
 privacy-kind-case-file = Bestand in zaak
 privacy-kept-attachment = Lees het bestand en wis het in de zaak

@@ -3,6 +3,7 @@
 use parking_lot::Mutex;
 use registry::{
     Actor, Backend, Command, Freshness, Outcome, Standalone, SvTrid, Timestamp, Unavailable, WriteClient,
+    cases::attachments::AttachmentErase,
 };
 use std::sync::{
     Arc, OnceLock,
@@ -17,6 +18,8 @@ pub struct ReadFaults {
     pub state_before: Mutex<Option<View>>,
     /// The state that includes the command can't be read.
     pub fails_after: AtomicBool,
+    /// A file is erased right before its next part is stored.
+    pub erases_upload: AtomicBool,
 }
 
 /// The state of a node that can fall behind.
@@ -63,6 +66,14 @@ impl Backend for Replica {
         let overtaking = self.overtaking.lock().take();
         if let Some((command, svtrid)) = overtaking {
             Backend::submit(&self.backend, command, Actor::operator("test"), svtrid).await?;
+        }
+
+        if let Command::AttachmentAppend(append) = &command
+            && self.read_faults.erases_upload.swap(false, Ordering::Relaxed)
+        {
+            let erase = Command::AttachmentErase(AttachmentErase { number: append.number, id: append.id });
+            let operator = Actor::operator("test").with_reason("ticket 9");
+            self.backend.run(erase, operator, SvTrid { node: 2, ..svtrid }).unwrap();
         }
 
         let is_background = matches!(command, Command::SessionTouch(_));

@@ -14,7 +14,7 @@ use operations::{
     Query, Workflow,
     cases::{AttachCaseFile, AttachmentView, CaseFile, DomainCaseDetails, DownloadCaseFile, EraseCaseFile},
 };
-use registry::{Refusal, cases};
+use registry::{Freshness, Refusal, SvTrid, cases, engine::journal};
 
 form! {
     struct UploadForm {
@@ -89,12 +89,24 @@ pub async fn upload(ctx: RequestContext) -> PageResult {
     let task = tokio::spawn(async move { request.execute(&context).await });
     match task.await.map_err(PageError::internal)? {
         Ok(attached) => Ok(preview::redirect_when_visible(&ctx, &path(number), attached.svtrid).await),
-        // The case exists, so the attachment is missing: another node was faster, and has begun it under its own ID.
+        // The case exists, so the attachment is missing.
         Err(error) if matches!(error.refusal.as_deref(), Some(Refusal::NotFound { .. })) => {
-            Err(PageError::AlreadySent)
+            if is_begun_elsewhere(&ctx, number, svtrid).await? {
+                return Err(PageError::AlreadySent);
+            }
+            Ok(PageResponse::form_error(form, ctx.t("attachment-erased-meanwhile")))
         }
         Err(error) => Ok(PageResponse::InvalidForm(Box::new(form.alert(preview::error_alert(&ctx, error)?)))),
     }
+}
+
+/// Whether the case has the file that the command `svtrid` has begun. If this node's ID for it is missing, another node
+/// was faster with the same form. The journal has no ID of a file, but the time and the user identify it.
+async fn is_begun_elsewhere(ctx: &RequestContext, number: u64, svtrid: SvTrid) -> Result<bool, PageError> {
+    let view = ctx.panel.services.backend.view(Freshness::Linearizable).await.map_err(PageError::internal)?;
+    let Some(begin) = journal::remembered_row(&view, &svtrid)? else { return Ok(false) };
+    let case = cases::by_number(&view, number)?.ok_or(PageError::NotFound)?;
+    Ok(case.attachments.iter().any(|file| file.at == begin.at && file.by == begin.by))
 }
 
 pub async fn download(ctx: RequestContext) -> PageResult {

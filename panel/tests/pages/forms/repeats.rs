@@ -3,6 +3,7 @@
 use crate::harness::{Harness, TestResponse, assert_has, hidden_field};
 use panel::PanelMemory;
 use registry::{DAY_MS, MINUTE_MS, cases, view};
+use std::sync::atomic::Ordering;
 
 const SEARCH_LIMIT: usize = 3;
 
@@ -141,6 +142,24 @@ async fn the_loser_of_a_race_adds_no_note_or_file() {
         assert!(loser.location.contains(result), "{}: {loser:?}", form.path);
         assert_eq!(cases::by_number(&harness.view(), 1).unwrap(), case);
     }
+}
+
+#[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
+async fn a_file_that_is_erased_during_its_upload_is_no_repeat() {
+    let harness = Harness::new();
+    let id = new_id(&harness).await;
+    assert_eq!(report(&harness, &id, "Spam").await.status, 200);
+
+    // The same user's earlier file must not count as that of a faster node.
+    let [earlier, _] = case_forms(&new_id(&harness).await);
+    assert!(earlier.send(&harness).await.location.contains("done="));
+    harness.advance(1);
+
+    harness.read_faults.erases_upload.store(true, Ordering::Relaxed);
+    let [upload, _] = case_forms(&id);
+    assert_has(&upload.send(&harness).await, &["erased the file during the upload", "type=\"file\""]);
+    assert_eq!(cases::by_number(&harness.view(), 1).unwrap().unwrap().attachments.len(), 1);
 }
 
 #[tokio::test]
