@@ -31,6 +31,8 @@ pub enum PageError {
     AlreadySent,
     /// It can't be checked whether the same form has changed something before, so nothing was done.
     MaybeSent,
+    /// The change was made, but perhaps with the secret of another node that got the same form.
+    SecretUnconfirmed,
     /// Too many requests at a time.
     Busy,
     /// The source has reached a rate limit, which ends in so many seconds.
@@ -130,15 +132,16 @@ impl PageError {
             PageError::Invalid(_) | PageError::InvalidForm(_) | PageError::Refused(_) => 422,
             PageError::Busy | PageError::RateLimited(_) => 429,
             PageError::Internal(_) => 500,
-            PageError::Unavailable(_) => 503,
+            PageError::Unavailable(_) | PageError::SecretUnconfirmed => 503,
         }
     }
 
     pub fn page(&self, ctx: &RequestContext) -> Page {
         let id = match self {
             PageError::InvalidForm(page) | PageError::StepUpRequired(page) => return Page::clone(page),
-            PageError::AlreadySent => return Page::new("", ctx.t("form-already-sent")),
+            PageError::AlreadySent => "form-already-sent",
             PageError::MaybeSent => "form-maybe-sent",
+            PageError::SecretUnconfirmed => "form-secret-unconfirmed",
             PageError::Unauthenticated => "problem-log-in",
             PageError::NotFound => "problem-missing",
             PageError::InvalidLink => "problem-dead",

@@ -5,7 +5,7 @@
 
 use crate::{page_error::PageError, request_context::RequestContext};
 use registry::{
-    Actor, Command, Freshness, Outcome, Reply, SvTrid, Unavailable,
+    Actor, Command, Freshness, Outcome, Reply, SvTrid,
     auth::{
         api_token,
         sign_in::{self, CredentialEdit, LinkAction},
@@ -15,7 +15,7 @@ use registry::{
     engine::journal,
     view,
 };
-use storage::{StorageError, View};
+use storage::View;
 use tokio::sync::Mutex;
 
 /// The node in a form's svTRID, which must be the same on all nodes. No node has this id.
@@ -73,7 +73,7 @@ pub struct SentCommand {
 /// # Errors
 /// - As [`next_svtrid`].
 /// - [`PageError::AlreadySent`]: another node was faster with the same form, so the command's secret must not be shown.
-/// - [`Unavailable::Unknown`]: it can't be read whether that is so.
+/// - [`PageError::SecretUnconfirmed`]: the command was executed, but it can't be read whether with this node's secret.
 pub async fn send(ctx: &RequestContext, command: Command, by: Actor) -> Result<SentCommand, PageError> {
     let services = &ctx.panel.services;
     let svtrid =
@@ -84,9 +84,8 @@ pub async fn send(ctx: &RequestContext, command: Command, by: Actor) -> Result<S
     if svtrid.node == NO_NODE
         && let Outcome::Done(reply) = &outcome
     {
-        let view = services.backend.view(Freshness::After(svtrid)).await;
-        let view = view.map_err(|_| Unavailable::Unknown { svtrid })?;
-        if is_secret_lost(ctx, &view, &command, reply).map_err(|_| Unavailable::Unknown { svtrid })? {
+        let is_lost = Box::pin(is_secret_lost(ctx, svtrid, &command, reply)).await;
+        if is_lost.map_err(|_| PageError::SecretUnconfirmed)? {
             return Err(PageError::AlreadySent);
         }
     }
@@ -159,36 +158,37 @@ fn next_attempt(
 }
 
 /// Whether the state after a command lacks a secret that this node has generated for it. Each command whose page shows such
-/// a secret belongs here. For any other, it doesn't matter which node's copy was executed.
-fn is_secret_lost(
+/// a secret belongs here. For any other, it doesn't matter which node's copy was executed, so nothing is read.
+async fn is_secret_lost(
     ctx: &RequestContext,
-    view: &View,
+    svtrid: SvTrid,
     command: &Command,
     reply: &Reply,
-) -> Result<bool, StorageError> {
+) -> Result<bool, PageError> {
+    let view = || ctx.panel.services.backend.view(Freshness::After(svtrid));
     Ok(match command {
-        Command::WebhookCreate(create) => document::by_id(view, create.secret.id)?.is_none(),
-        Command::WebhookRotate(rotate) => document::by_id(view, rotate.secret.id)?.is_none(),
+        Command::WebhookCreate(create) => document::by_id(&view().await?, create.secret.id)?.is_none(),
+        Command::WebhookRotate(rotate) => document::by_id(&view().await?, rotate.secret.id)?.is_none(),
         Command::ApiTokenCreate(create) => {
             let Some(registrar) = ctx.registrar() else { return Ok(true) };
-            api_token::of_registrar(view, registrar)?.iter().all(|token| token.hash != create.hash)
+            api_token::of_registrar(&view().await?, registrar)?.iter().all(|token| token.hash != create.hash)
         }
         Command::AuthInfoIssue(issue) => {
-            let stored = domain::by_name(view, &issue.name)?.and_then(|domain| domain.authinfo);
+            let stored = domain::by_name(&view().await?, &issue.name)?.and_then(|domain| domain.authinfo);
             // Each code has a random salt.
             stored.map(|it| it.salt) != issue.authinfo.stored.map(|it| it.salt)
         }
         Command::DisclosureSubmit(submit) => {
             let Reply::Disclosure { number, .. } = reply else { return Ok(true) };
-            disclosure::by_number(view, *number)?.is_none_or(|request| request.code != submit.code)
+            disclosure::by_number(&view().await?, *number)?.is_none_or(|request| request.code != submit.code)
         }
         Command::CredentialsUpdate(update) => {
             let CredentialEdit::RecoveryCodes(codes) = &update.edit else { return Ok(false) };
-            sign_in::load(view, &update.user)?.recovery_codes != *codes
+            sign_in::load(&view().await?, &update.user)?.recovery_codes != *codes
         }
         Command::UserLinkUse(link) => {
             let LinkAction::AcceptInvitation { recovery_codes, .. } = &link.action else { return Ok(false) };
-            sign_in::load(view, &link.name)?.recovery_codes != *recovery_codes
+            sign_in::load(&view().await?, &link.name)?.recovery_codes != *recovery_codes
         }
         _ => false,
     })

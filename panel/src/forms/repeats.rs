@@ -65,7 +65,7 @@ pub fn id_field() -> Field {
 /// Tells the user why they see this page instead of a form's result.
 pub fn notice(ctx: &RequestContext, kind: RequestKind) -> Option<Alert> {
     let is_repeat = kind == RequestKind::Get && ctx.query.has(ALREADY_SENT);
-    is_repeat.then(|| Alert::new(Severity::Info, ctx.t("form-already-sent")))
+    is_repeat.then(|| Alert::new(Severity::Info, ctx.t("form-already-sent-text")))
 }
 
 /// A form with an id, as it was sent.
@@ -148,7 +148,9 @@ pub fn is_final(answer: &PageResult) -> bool {
             | PageResponse::PageWithCookie { .. }
             | PageResponse::Redirect(_)
             | PageResponse::RedirectWithCookie { .. })
-            | Err(PageError::Unavailable(Unavailable::Unknown { .. }) | PageError::Internal(_))
+            | Err(PageError::Unavailable(Unavailable::Unknown { .. })
+                | PageError::SecretUnconfirmed
+                | PageError::Internal(_))
     )
 }
 

@@ -101,9 +101,26 @@ async fn the_loser_of_a_race_shows_no_secret_even_if_it_cant_read_who_won() {
 
     harness.race_from(before);
     harness.read_faults.fails_after.store(true, Ordering::Relaxed);
-    let unknown = harness.post(OWNER, new, &fields).await;
-    assert_has(&unknown, &["may have been saved"]);
-    assert_lacks(&unknown, &["whsec_"]);
+    let unconfirmed = harness.post(OWNER, new, &fields).await;
+    assert_has(&unconfirmed, &["Your change was saved"]);
+    assert_lacks(&unconfirmed, &["whsec_"]);
+    assert_eq!(webhook::all(&harness.view()).unwrap().len(), 1);
+}
+
+#[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
+async fn a_user_whose_secret_cant_be_confirmed_is_told_to_create_a_new_one() {
+    let harness = harness();
+    let new = "/developers/webhooks";
+    let id = format!("id.{}", harness.index());
+    let fields = [("url", "https://hooks.example/"), ("once", id.as_str())];
+    harness.read_faults.fails_after.store(true, Ordering::Relaxed);
+    let page = harness.post(OWNER, new, &fields).await;
+    assert_has(&page, &["Your change was saved", "Create a new one", "data-result"]);
+    assert_lacks(&page, &["whsec_", "safe to try again"]);
+
+    let repeat = harness.post(OWNER, new, &fields).await;
+    assert_has(&harness.get(OWNER, &repeat.location).await, &["already sent this form", "create a new one"]);
     assert_eq!(webhook::all(&harness.view()).unwrap().len(), 1);
 }
 

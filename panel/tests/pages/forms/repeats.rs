@@ -164,6 +164,14 @@ async fn a_file_that_is_erased_during_its_upload_is_no_repeat() {
 
 #[tokio::test]
 #[ignore = "slow: run with tests/run --all"]
+async fn a_form_without_a_secret_needs_no_read_after_its_command() {
+    let harness = Harness::new();
+    harness.read_faults.fails_after.store(true, Ordering::Relaxed);
+    assert_eq!(report(&harness, &new_id(&harness).await, "Spam").await.status, 200);
+}
+
+#[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn the_same_form_from_another_user_is_no_repeat() {
     let harness = Harness::new();
     let id = new_id(&harness).await;
