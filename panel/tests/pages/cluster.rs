@@ -10,7 +10,7 @@ use registry::cluster::drill_results::{Drill, DrillRecord};
 #[ignore = "slow: run with tests/run --all"]
 async fn drill_needs_preview_and_step_up() {
     let harness = Harness::new();
-    let kind = [("kind", "kill-leader")];
+    let kind = [("kind", "kill-leader"), ("last_drill", "0")];
     let preview = harness.get("operator", "/cluster/drill?kind=kill-leader").await;
     assert!(preview.text.contains("Automatic"), "{}", preview.text);
     assert!(!harness.get("operator", "/cluster").await.text.contains("Last drill:"), "a plan does nothing");
@@ -35,7 +35,10 @@ async fn drill_needs_preview_and_step_up() {
 async fn a_leader_transfer_leads_to_a_page_that_can_be_reloaded() {
     let voters = vec![fake_node::voter(1), fake_node::voter(2)];
     let harness = Harness::with_cluster(&fake_node::cluster_status("test", 2, voters));
-    assert_eq!(harness.post("operator", "/cluster/leader", &[]).await.location, "/cluster?moved=2");
+    assert_eq!(
+        harness.post("operator", "/cluster/leader", &[("term", "2")]).await.location,
+        "/cluster?moved=2"
+    );
 
     // The fake cluster keeps its leader, and the page names no other.
     assert_lacks(&harness.get("operator", "/cluster?moved=2").await, &["is now the leader"]);
@@ -67,6 +70,23 @@ async fn a_form_starts_no_second_drill_but_a_new_form_does() {
     assert_eq!(start(&shown).await.location, "/cluster");
     assert_has(&start(&shown).await, &["A drill began after"]);
     assert_eq!(start(&open().await).await.location, "/cluster");
+}
+
+#[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
+async fn a_form_without_a_valid_term_or_last_drill_does_nothing_and_is_shown_again() {
+    let harness = Harness::new();
+    for (path, guard, form) in [
+        ("/cluster/drill", "last_drill", "/cluster/drill?kind=restore"),
+        ("/cluster/leader", "term", "/cluster/leader"),
+    ] {
+        assert_eq!(harness.post("operator", path, &[("kind", "restore")]).await.location, form);
+        for value in ["", "x", "-1", "99"] {
+            let sent = harness.post("operator", path, &[("kind", "restore"), (guard, value)]).await;
+            assert_eq!(sent.location, form, "{guard}={value}");
+        }
+    }
+    assert_lacks(&harness.get("operator", "/cluster").await, &["Last drill:"]);
 }
 
 #[tokio::test]

@@ -96,7 +96,8 @@ pub async fn start(ctx: RequestContext) -> PageResult {
     let Ok(kind) = kind.parse::<DrillKind>() else {
         return Ok(PageResponse::Redirect("/cluster".into()));
     };
-    login::require_step_up(&ctx, &format!("/cluster/drill?kind={kind}"))?;
+    let form_url = format!("/cluster/drill?kind={kind}");
+    login::require_step_up(&ctx, &form_url)?;
     let page = Page::new("cluster", ctx.t(&format!("drill-{kind}")))
         .breadcrumb("/cluster", ctx.t("menu-cluster"))
         .button(Button::new("/cluster", ctx.t("back")));
@@ -104,7 +105,10 @@ pub async fn start(ctx: RequestContext) -> PageResult {
     // A drill is no command, so only its record shows that this form may have started one at another node.
     let latest = RequestContext { view: ctx.latest_view().await, ..ctx.clone() };
     let began = last_began(&latest)?;
-    if last_drill.parse::<i64>().is_ok_and(|shown| shown < began) {
+    let Some(shown) = last_drill.parse::<i64>().ok().filter(|shown| (0..=began).contains(shown)) else {
+        return Ok(PageResponse::Redirect(form_url));
+    };
+    if shown < began {
         return Ok(PageResponse::form_error(page, ctx.t("drill-started-since")));
     }
 

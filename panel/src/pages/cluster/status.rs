@@ -314,7 +314,11 @@ pub async fn transfer_leadership(ctx: RequestContext) -> PageResult {
 
     // The journal has no row of a transfer, so only the term shows that this form may have made one at another node.
     let term = ctx.panel.services.control.prompt_cluster_status().await.term;
-    if TransferForm::parse(&ctx)?.term.parse::<u64>().is_ok_and(|shown| shown < term) {
+    let Some(shown) = TransferForm::parse(&ctx)?.term.parse::<u64>().ok().filter(|shown| *shown <= term)
+    else {
+        return Ok(PageResponse::Redirect("/cluster/leader".into()));
+    };
+    if shown < term {
         return Ok(PageResponse::form_error(page, ctx.t("leader-changed-since")));
     }
 

@@ -79,7 +79,7 @@ async fn step_up_returns_to_the_protected_page() {
     let back =
         post(&old, "/prove", format!("code={}&to={to}", secret.code(wall_clock().plus_ms(30_000)))).await;
     assert_eq!((back.status, &*back.location), (303, "/cluster/drill?kind=restore"), "{}", back.text);
-    let begun = post(&cookie(&back), "/cluster/drill", "kind=restore".into()).await;
+    let begun = post(&cookie(&back), "/cluster/drill", "kind=restore&last_drill=0".into()).await;
     assert_eq!(begun.location, "/cluster", "{}", begun.text);
 }
 

@@ -139,7 +139,7 @@ async fn actions_and_refused_permissions_have_their_outcomes() {
     harness.get("finance", "/contacts/alpha-owner").await;
     let case = [("names", "alpha-name.test"), ("category", "spam"), ("measure", "refer")];
     handling::confirm(&harness, "abuse", "/cases/new", &case).await;
-    harness.post("operator", "/cluster/drill", &[("kind", "restore")]).await;
+    harness.post("operator", "/cluster/drill", &[("kind", "restore"), ("last_drill", "0")]).await;
     harness.lose_responses_after(0);
     harness.post("support", "/logout", &[]).await;
 
