@@ -31,6 +31,8 @@ pub enum PageError {
     AlreadySent,
     /// It can't be checked whether the same form has changed something before, so nothing was done.
     MaybeSent,
+    /// A form with a key may have changed something. Only the same request can be sent again, because a new form has a new key.
+    OutcomeUnknown,
     /// The change was made, but perhaps with the secret of another node that got the same form.
     SecretUnconfirmed,
     /// Too many requests at a time.
@@ -132,7 +134,7 @@ impl PageError {
             PageError::Invalid(_) | PageError::InvalidForm(_) | PageError::Refused(_) => 422,
             PageError::Busy | PageError::RateLimited(_) => 429,
             PageError::Internal(_) => 500,
-            PageError::Unavailable(_) | PageError::SecretUnconfirmed => 503,
+            PageError::Unavailable(_) | PageError::OutcomeUnknown | PageError::SecretUnconfirmed => 503,
         }
     }
 
@@ -141,6 +143,7 @@ impl PageError {
             PageError::InvalidForm(page) | PageError::StepUpRequired(page) => return Page::clone(page),
             PageError::AlreadySent => "form-already-sent",
             PageError::MaybeSent => "form-maybe-sent",
+            PageError::OutcomeUnknown => "form-outcome-unknown",
             PageError::SecretUnconfirmed => "form-secret-unconfirmed",
             PageError::Unauthenticated => "problem-log-in",
             PageError::NotFound => "problem-missing",

@@ -41,6 +41,11 @@ impl FormKey {
         let boot = u64::from_be_bytes(fingerprint.first_chunk().copied().unwrap_or_default());
         FormKey { first: SvTrid { node: NO_NODE, boot, seq: 0 }, shown_index, is_taken: Mutex::new(false) }
     }
+
+    /// Whether a command has got its svTRID from this key.
+    pub fn is_used(&self) -> bool {
+        self.is_taken.try_lock().is_ok_and(|is_taken| *is_taken)
+    }
 }
 
 /// Whether a command may run again for the same form. A sign-in uses up its second factor, and each view of personal data

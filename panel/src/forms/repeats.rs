@@ -120,12 +120,21 @@ impl SentForm {
         let page = if ctx.is_public { self.url.as_str() } else { typed_input::result_page(&self.url) };
         let separator = if page.contains('?') { '&' } else { '?' };
         let to = format!("{page}{separator}{ALREADY_SENT}=yes");
-        let form_key = Some(Arc::new(FormKey::new(&self.fingerprint, self.shown_index)));
-        let mut attempt = Attempt { ctx, fingerprint: self.fingerprint, destination, to: Some(to.clone()) };
+        let key = Arc::new(FormKey::new(&self.fingerprint, self.shown_index));
+        let form_key = Some(key.clone());
+        let mut attempt = Attempt {
+            ctx,
+            fingerprint: self.fingerprint,
+            key,
+            destination,
+            to: Some(to.clone()),
+            is_answered: false,
+        };
 
         let answer = match (route.handler)(RequestContext { form_key, ..ctx.clone() }).await {
             Err(PageError::AlreadySent) => Ok(PageResponse::Redirect(to)),
             Err(PageError::MaybeSent) => Box::pin(ask_to_send_again(ctx, route)).await,
+            Err(PageError::Unavailable(Unavailable::Unknown { .. })) => Err(PageError::OutcomeUnknown),
             answer => answer,
         };
         attempt.finish(&answer);
@@ -141,6 +150,7 @@ async fn ask_to_send_again(ctx: &RequestContext, route: &Route) -> PageResult {
 }
 
 /// Whether a form that has begun a command must not be sent again. One that was refused may be, and so may a download.
+/// After a failure, only the journal can tell.
 pub fn is_final(answer: &PageResult) -> bool {
     matches!(
         answer,
@@ -148,24 +158,25 @@ pub fn is_final(answer: &PageResult) -> bool {
             | PageResponse::PageWithCookie { .. }
             | PageResponse::Redirect(_)
             | PageResponse::RedirectWithCookie { .. })
-            | Err(PageError::Unavailable(Unavailable::Unknown { .. })
-                | PageError::SecretUnconfirmed
-                | PageError::Internal(_))
+            | Err(PageError::SecretUnconfirmed)
     )
 }
 
 /// A form that is being handled. It is remembered on drop, because a second click cancels the first request, but not a
-/// command that is on its way.
+/// command that is on its way. If that command has the form's key, the second click asks the journal instead.
 struct Attempt<'c> {
     ctx: &'c RequestContext,
     fingerprint: Vec<u8>,
+    key: Arc<FormKey>,
     destination: OwnedMutexGuard<Option<String>>,
     /// Where a repeat leads if a command was begun.
     to: Option<String>,
+    is_answered: bool,
 }
 
 impl Attempt<'_> {
     fn finish(&mut self, answer: &PageResult) {
+        self.is_answered = true;
         if let Ok(PageResponse::Redirect(to)) = answer {
             self.to = Some(to.clone());
         } else if !is_final(answer) {
@@ -176,7 +187,7 @@ impl Attempt<'_> {
 
 impl Drop for Attempt<'_> {
     fn drop(&mut self) {
-        if self.ctx.log.has_acted() {
+        if self.ctx.log.has_acted() && (self.is_answered || !self.key.is_used()) {
             let shorten = |to: String| {
                 if to.len() > DESTINATION_BYTES_MAX { format!("/?{ALREADY_SENT}=yes") } else { to }
             };

@@ -20,6 +20,40 @@ pub struct ReadFaults {
     pub fails_after: AtomicBool,
     /// A file is erased right before its next part is stored.
     pub erases_upload: AtomicBool,
+    /// Commands are neither executed nor answered.
+    pub hangs: AtomicBool,
+    outage: Mutex<Option<Outage>>,
+}
+
+/// After so many commands, the panel's commands fail without being executed.
+struct Outage {
+    commands_left: usize,
+    error: Unavailable,
+}
+
+impl ReadFaults {
+    pub fn fail_after(&self, commands: usize, error: Unavailable) {
+        *self.outage.lock() = Some(Outage { commands_left: commands, error });
+    }
+
+    /// The next commands are not executed, and the panel doesn't learn that.
+    pub fn lose_commands(&self) {
+        self.fail_after(0, Unavailable::Unknown { svtrid: SvTrid { node: 1, boot: 0, seq: 0 } });
+    }
+
+    pub fn end_outage(&self) {
+        *self.outage.lock() = None;
+    }
+
+    fn admit_command(&self) -> Result<(), Unavailable> {
+        let mut outage = self.outage.lock();
+        let Some(outage) = outage.as_mut() else { return Ok(()) };
+        if outage.commands_left == 0 {
+            return Err(outage.error.clone());
+        }
+        outage.commands_left -= 1;
+        Ok(())
+    }
 }
 
 /// The state of a node that can fall behind.
@@ -78,6 +112,10 @@ impl Backend for Replica {
 
         let is_background = matches!(command, Command::SessionTouch(_));
         if !is_background {
+            if self.read_faults.hangs.load(Ordering::Relaxed) {
+                std::future::pending::<()>().await;
+            }
+            self.read_faults.admit_command()?;
             *self.read_faults.state_before.lock() = None;
         }
 

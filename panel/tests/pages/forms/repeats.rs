@@ -1,9 +1,9 @@
 //! A form without a review does its work once. The crawler of the demonstration sends all the others twice.
 
-use crate::harness::{Harness, TestResponse, assert_has, hidden_field};
+use crate::harness::{Harness, TestResponse, assert_has, assert_lacks, hidden_field};
 use panel::PanelMemory;
 use registry::{DAY_MS, MINUTE_MS, cases, view};
-use std::sync::atomic::Ordering;
+use std::{sync::atomic::Ordering, time::Duration};
 
 const SEARCH_LIMIT: usize = 3;
 
@@ -260,4 +260,35 @@ async fn a_form_is_not_repeated_after_a_lost_outcome_but_after_an_error() {
     assert_eq!(report(&harness, &id, "Spam").await.status, 503);
     assert_eq!(report(&harness, &id, "Spam").await.status, 303);
     assert_eq!(case_count(&harness), 1);
+}
+
+#[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
+async fn a_form_whose_command_was_lost_takes_effect_when_it_is_sent_again() {
+    let harness = Harness::new();
+    let id = new_id(&harness).await;
+    harness.read_faults.lose_commands();
+    let unknown = report(&harness, &id, "Spam").await;
+    assert_has(&unknown, &["may have been saved", "Reload this page"]);
+    assert_lacks(&unknown, &["data-result"]);
+
+    harness.read_faults.end_outage();
+    assert_eq!(report(&harness, &id, "Spam").await.status, 200);
+    assert_eq!(case_count(&harness), 1);
+}
+
+#[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
+async fn a_second_click_takes_effect_if_the_cancelled_first_one_did_not() {
+    let harness = Harness::new();
+    let id = new_id(&harness).await;
+    assert_eq!(report(&harness, &id, "Spam").await.status, 200);
+
+    let [_, note] = case_forms(&id);
+    harness.read_faults.hangs.store(true, Ordering::Relaxed);
+    tokio::time::timeout(Duration::from_secs(1), note.send(&harness)).await.unwrap_err();
+
+    harness.read_faults.hangs.store(false, Ordering::Relaxed);
+    let second = note.send(&harness).await;
+    assert!(second.location.contains("done="), "{second:?}");
 }
