@@ -12,6 +12,7 @@ review-new-host = Neuer Host { $name }
 review-already-set = Die Domain hat diesen Status bereits.
 review-not-acknowledged = Aktivieren Sie zur Bestätigung das Kontrollkästchen. Noch wurde nichts geändert.
 review-partly-done = Die Domain ist registriert, aber ihre eigenen Nameserver konnten nicht hinzugefügt werden. { $why }
+review-confirm-again = Ihre Eingaben bleiben erhalten. Wenn Sie erneut bestätigen, wird nichts doppelt ausgeführt.
 field-contact-name = Name
 field-contact-organization = Organisation
 field-contact-address = Anschrift

@@ -12,6 +12,7 @@ review-new-host = New host { $name }
 review-already-set = The domain already has this status.
 review-not-acknowledged = Select the checkbox to confirm. Nothing has changed yet.
 review-partly-done = The domain is registered, but its own name servers could not be added. { $why }
+review-confirm-again = Your input is still here. If you confirm again, nothing is applied twice.
 field-contact-name = Name
 field-contact-organization = Organisation
 field-contact-address = Address

@@ -12,6 +12,7 @@ review-new-host = Nouvel hôte { $name }
 review-already-set = Le domaine a déjà ce statut.
 review-not-acknowledged = Cochez la case pour confirmer. Rien n’a encore été modifié.
 review-partly-done = Le domaine est enregistré, mais ses propres serveurs de noms n’ont pas pu être ajoutés. { $why }
+review-confirm-again = Votre saisie est conservée. Si vous confirmez à nouveau, rien ne sera appliqué deux fois.
 field-contact-name = Nom
 field-contact-organization = Organisation
 field-contact-address = Adresse

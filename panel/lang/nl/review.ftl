@@ -12,6 +12,7 @@ review-new-host = Nieuwe host { $name }
 review-already-set = Het domein heeft deze status al.
 review-not-acknowledged = Vink het vakje aan om te bevestigen. Er is nog niets gewijzigd.
 review-partly-done = Het domein is geregistreerd, maar de eigen nameservers konden niet worden toegevoegd. { $why }
+review-confirm-again = Uw invoer blijft bewaard. Als u opnieuw bevestigt, wordt niets twee keer uitgevoerd.
 field-contact-name = Naam
 field-contact-organization = Organisatie
 field-contact-address = Adres

@@ -10,7 +10,7 @@ use super::{
 };
 use crate::{
     auth::login,
-    components::{Alert, Button, Card, Inline, Page, Property, Section, Severity},
+    components::{Alert, Button, Card, Inline, Line, Page, Property, Section, Severity},
     forms,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
@@ -279,8 +279,12 @@ async fn submit(
 }
 
 async fn unavailable_response(ctx: &RequestContext, ticket: Ticket, error: &Unavailable) -> PageResult {
-    let warning = Alert::new(Severity::Warn, refusal_messages::unavailable_message(ctx.texts, error));
-    let page = show_again(ctx, ctx.view.clone(), ticket).await?;
+    let why = refusal_messages::unavailable_message(ctx.texts, error);
+    let warning = Alert::new(Severity::Warn, format!("{why} {}", ctx.t("review-confirm-again")));
+    let explanation = ticket.dialog.explanation.clone();
+    let mut page = show_again(ctx, ctx.view.clone(), ticket).await?;
+    // A review's usual subtitle says that nothing has changed yet.
+    page.subtitle = explanation.into_iter().map(Line::from).collect();
     Ok(PageResponse::InvalidForm(Box::new(page.alert(warning))))
 }
 

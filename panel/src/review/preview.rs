@@ -41,7 +41,7 @@ pub struct Dialog {
     /// The page that follows when the command is done.
     pub(super) done: String,
     /// What the command does, if no form has said it.
-    explanation: Option<String>,
+    pub(super) explanation: Option<String>,
     /// A label and a secret, which the user sees once it is valid.
     pub(super) secret: Option<(String, String)>,
     /// The label of a checkbox that the user must check.

@@ -2,7 +2,7 @@
 
 use crate::harness::{Harness, TestResponse, assert_has, assert_lacks, hidden_field};
 use panel::PanelMemory;
-use registry::{DAY_MS, MINUTE_MS, cases, view};
+use registry::{DAY_MS, MINUTE_MS, Unavailable, cases, view};
 use std::{sync::atomic::Ordering, time::Duration};
 
 const SEARCH_LIMIT: usize = 3;
@@ -291,4 +291,20 @@ async fn a_second_click_takes_effect_if_the_cancelled_first_one_did_not() {
     harness.read_faults.hangs.store(false, Ordering::Relaxed);
     let second = note.send(&harness).await;
     assert!(second.location.contains("done="), "{second:?}");
+}
+
+#[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
+async fn an_error_page_promises_no_input_and_no_safe_retry_without_a_key() {
+    let harness = Harness::new();
+    harness.read_faults.fail_after(0, Unavailable::NoLeader);
+    let page = report(&harness, &new_id(&harness).await, "Spam").await;
+    assert_has(&page, &["has no leader"]);
+    assert_lacks(&page, &["still here"]);
+
+    harness.read_faults.lose_commands();
+    let fields = [("urls", "alpha-name.test"), ("category", "spam"), ("text", "Spam")];
+    let page = harness.post("", "/abuse", &fields).await;
+    assert_has(&page, &["may have been saved"]);
+    assert_lacks(&page, &["applied twice"]);
 }

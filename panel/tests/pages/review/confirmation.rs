@@ -1,6 +1,6 @@
 //! A change is previewed, confirmed, and executed once.
 
-use crate::harness::{Harness, assert_has, confirm, hidden_field};
+use crate::harness::{Harness, assert_has, assert_lacks, confirm, hidden_field};
 use registry::{Actor, Command, contact::ContactDelete};
 
 #[tokio::test]
@@ -134,4 +134,24 @@ async fn unparsable_input_is_reported() {
         assert!(page.status == 422 && page.text.contains(expected), "{path}: {}", page.text);
         assert!(page.text.contains(text), "{path} lost {text}");
     }
+}
+
+#[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
+async fn a_review_with_an_unknown_outcome_can_be_confirmed_again() {
+    let harness = Harness::new();
+    let user = "alpha-engineer";
+    let review =
+        harness.post(user, "/domains/alpha-name.test/renew", &[("years", "1"), ("from", "2027-01-01")]).await;
+    harness.read_faults.lose_commands();
+    let unknown = confirm(&harness, user, &review).await;
+    assert_has(&unknown, &["may have been saved", "Your input is still here"]);
+    assert_lacks(&unknown, &["Nothing has changed yet"]);
+
+    harness.read_faults.end_outage();
+    assert_eq!(
+        harness.post(user, "/apply", &[("ticket", &hidden_field(&unknown, "ticket"))]).await.status,
+        303
+    );
+    assert_eq!(harness.domain("alpha-name.test").expiry.date(), "2028-01-01");
 }
