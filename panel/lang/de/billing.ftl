@@ -183,7 +183,7 @@ billing-missing-tax-rate = Für diesen Monat gilt kein Steuersatz.
 billing-missing-defect = Das Konto widerspricht seinen Buchungen. Lassen Sie den Betrieb die Daten prüfen.
 billing-missing-exchange-rate = Geben Sie den Wechselkurs ein.
 billing-missing-seller = Ergänzen Sie Ihre Rechnungsangaben, bevor Sie einen Monat abschließen.
-billing-drafts-changed = Die Rechnungen haben sich seit Ihrer Prüfung geändert. Es wurde nichts ausgestellt.
+billing-drafts-changed = Die Rechnungen haben sich seit Ihrer Prüfung geändert. Diesmal wurde nichts ausgestellt.
 billing-no-font = Das PDF kann diese Zeichen nicht darstellen. Bitten Sie einen Administrator, eine Schrift für Rechnungen hinzuzufügen.
 billing-rates = Wechselkurse
 billing-rates-hint = Was eine Einheit in Ihrer Steuerwährung kostet, etwa USD=0,9217. Trennen Sie mehrere mit Leerzeichen.

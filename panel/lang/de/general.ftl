@@ -126,7 +126,7 @@ problem-malformed-text = Es wurde nichts geändert. Gehen Sie zurück und senden
 problem-too-large = Dieses Formular ist zu groß
 problem-too-large-text = Dieses Formular darf samt Dateien höchstens { $size } groß sein. Es wurde nichts geändert. Gehen Sie zurück und kürzen Sie die Eingabe oder wählen Sie eine kleinere Datei.
 problem-busy = Die Registry ist ausgelastet
-problem-busy-text = Es wurde nichts geändert. Versuchen Sie es gleich noch einmal.
+problem-busy-text = Die Anfrage wurde nicht abgeschlossen. Versuchen Sie es gleich noch einmal.
 problem-too-many = Zu viele Anfragen
 problem-too-many-text = Ihre IP-Adresse hat das Limit erreicht. Es wurde nichts geändert. Versuchen Sie es in { $n } Min. erneut.
 problem-refused = Die Anfrage konnte nicht ausgeführt werden
@@ -135,13 +135,13 @@ problem-fault = Ein Fehler ist aufgetreten
 problem-fault-text = Falls Sie etwas ändern wollten, prüfen Sie, ob es ausgeführt wurde. Details stehen im Log des Knotens.
 unavailable-no-leader = Der Cluster hat keinen Leader, daher können keine Änderungen gespeichert werden. Versuchen Sie es in einigen Sekunden erneut.
 unavailable-unknown = Zeitüberschreitung: Die Änderung wurde möglicherweise gespeichert.
-unavailable-busy = Die Registry ist ausgelastet. Es wurde nichts geändert. Versuchen Sie es erneut.
-unavailable-over-budget = Ihr Schreibbudget ist aufgebraucht. Es wurde nichts geändert. Versuchen Sie es in einigen Minuten erneut.
+unavailable-busy = Die Registry ist ausgelastet. Versuchen Sie es erneut.
+unavailable-over-budget = Ihr Schreibbudget ist aufgebraucht. Versuchen Sie es in einigen Minuten erneut.
 unavailable-clock = Änderungen können nicht gespeichert werden, weil die Uhren der Knoten voneinander abweichen.
 unavailable-restore-hold = Die Registry wurde aus einem Backup wiederhergestellt und kann diese Änderung erst speichern, wenn ihre Mitarbeiter sie freigeben. Versuchen Sie es später erneut.
-unavailable-node = Dieser Knoten kann gerade nichts speichern. Es wurde nichts geändert. Versuchen Sie es erneut.
-outcome-internal = Ein interner Fehler ist aufgetreten. Es wurde nichts geändert.
-outcome-late = Die Anfrage ist abgelaufen, oder jemand hat das Objekt inzwischen geändert. Es wurde nichts geändert.
+unavailable-node = Dieser Knoten kann gerade nichts speichern. Versuchen Sie es erneut.
+outcome-internal = Ein interner Fehler ist aufgetreten.
+outcome-late = Die Anfrage ist abgelaufen, oder jemand hat das Objekt inzwischen geändert.
 
 ## Overview
 
@@ -199,8 +199,8 @@ plan-told-text = { $n ->
 plan-created = { $name } wird angelegt
 plan-changed = Änderungen an { $name }
 plan-deleted = { $name } wird gelöscht
-plan-stale = Die Angaben haben sich seit Ihrer Prüfung geändert, daher wurde nichts gespeichert. Bitte prüfen Sie sie erneut.
-plan-failed = Es wurde nichts geändert.
+plan-stale = Die Angaben haben sich seit Ihrer Prüfung geändert, daher wurde die Anfrage nicht abgeschlossen. Bitte prüfen Sie sie erneut.
+plan-failed = Die Anfrage wurde nicht abgeschlossen.
 send-for-approval = Zur Freigabe senden
 service-create = { $years ->
     [one] Registrierung, { $years } Jahr

@@ -49,6 +49,7 @@ attachment-erase = Datei löschen
 attachment-none = Noch keine Dateien. Hängen Sie einen Beschluss oder ein Bildschirmfoto an.
 attachment-incomplete = Unvollständig hochgeladen
 attachment-erased-meanwhile = Jemand hat die Datei während des Hochladens gelöscht. Sie ist daher nicht angehängt.
+attachment-interrupted = Das Hochladen wurde unterbrochen. Prüfen Sie die Dateien des Falls. Falls diese fehlt oder unvollständig ist, hängen Sie sie erneut an.
 attachment-hint = Bis 10 MiB. Dateien sind verschlüsselt, nur für die Registry sichtbar und werden ein Jahr nach Abschluss des Falls gelöscht.
 privacy-kind-case-file = Datei im Fall
 privacy-kept-attachment = Datei prüfen und im Fall löschen

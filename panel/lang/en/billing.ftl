@@ -183,7 +183,7 @@ billing-missing-tax-rate = No VAT rate covers this month.
 billing-missing-defect = The account contradicts its entries. Ask the operator to check the data.
 billing-missing-exchange-rate = Enter the exchange rate.
 billing-missing-seller = Add your invoice details before you close a month.
-billing-drafts-changed = The invoices have changed since you reviewed them. Nothing was issued.
+billing-drafts-changed = The invoices have changed since you reviewed them. Nothing was issued this time.
 billing-no-font = The PDF can’t show these characters. Ask an administrator to add a font for invoices.
 billing-rates = Exchange rates
 billing-rates-hint = What one unit costs in your tax currency, such as USD=0.9217. Separate several with spaces.

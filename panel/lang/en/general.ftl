@@ -126,7 +126,7 @@ problem-malformed-text = Nothing was changed. Go back and send it again.
 problem-too-large = This form is too large
 problem-too-large-text = This form can have at most { $size }, including any files. Nothing was changed. Go back, and shorten the input or choose a smaller file.
 problem-busy = The registry is busy
-problem-busy-text = Nothing was changed. Try again in a moment.
+problem-busy-text = The request wasn’t completed. Try again in a moment.
 problem-too-many = Too many requests
 problem-too-many-text = { $n ->
     [one] Your IP address has reached the rate limit. Nothing was changed. Try again in { $n } minute.
@@ -138,13 +138,13 @@ problem-fault = Something went wrong
 problem-fault-text = If you were making a change, check whether it was applied. The node’s log has the details.
 unavailable-no-leader = The cluster has no leader, so changes can’t be saved. Try again in a few seconds.
 unavailable-unknown = The request timed out, and the change may have been saved.
-unavailable-busy = The registry is busy. Nothing was changed. Try again.
-unavailable-over-budget = Your write budget is used up. Nothing was changed. Try again in a few minutes.
+unavailable-busy = The registry is busy. Try again.
+unavailable-over-budget = Your write budget is used up. Try again in a few minutes.
 unavailable-clock = Changes can’t be saved because the nodes’ clocks are out of sync.
 unavailable-restore-hold = The registry was restored from a backup, and can’t save this change until its staff release it. Try again later.
-unavailable-node = This node can’t save changes right now. Nothing was changed. Try again.
-outcome-internal = An internal error occurred. Nothing was changed.
-outcome-late = The request expired, or someone else changed the object first. Nothing was changed.
+unavailable-node = This node can’t save changes right now. Try again.
+outcome-internal = An internal error occurred.
+outcome-late = The request expired, or someone else changed the object first.
 
 ## Overview
 
@@ -202,8 +202,8 @@ plan-told-text = { $n ->
 plan-created = { $name } will be created
 plan-changed = Changes to { $name }
 plan-deleted = { $name } will be deleted
-plan-stale = The details changed after you reviewed them, so nothing was saved. Review them again.
-plan-failed = Nothing was changed.
+plan-stale = The details changed after you reviewed them, so the request wasn’t completed. Review them again.
+plan-failed = The request wasn’t completed.
 send-for-approval = Send for approval
 service-create = Registration, { $years ->
     [one] { $years } year

@@ -49,6 +49,7 @@ attachment-erase = Erase file
 attachment-none = No files yet. Attach an order or a screenshot.
 attachment-incomplete = Incomplete upload
 attachment-erased-meanwhile = Someone erased the file during the upload, so it isn’t attached.
+attachment-interrupted = The upload was interrupted. Check the case’s files. If this one is missing or incomplete, attach it again.
 attachment-hint = Up to 10 MiB. Files are encrypted, visible only to staff, and erased a year after the case is closed.
 privacy-kind-case-file = File in case
 privacy-kept-attachment = Read the file, then erase it in its case

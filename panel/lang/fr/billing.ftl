@@ -183,7 +183,7 @@ billing-missing-tax-rate = Aucun taux de TVA ne couvre ce mois.
 billing-missing-defect = Le compte contredit ses écritures. Demandez à l’exploitant de vérifier les données.
 billing-missing-exchange-rate = Saisissez le taux de change.
 billing-missing-seller = Complétez vos informations de facturation avant de clôturer un mois.
-billing-drafts-changed = Les factures ont changé depuis votre vérification. Rien n’a été émis.
+billing-drafts-changed = Les factures ont changé depuis votre vérification. Rien n’a été émis cette fois.
 billing-no-font = Le PDF ne peut pas afficher ces caractères. Demandez à un administrateur d’ajouter une police pour les factures.
 billing-rates = Taux de change
 billing-rates-hint = Le prix d’une unité dans votre devise fiscale, par exemple USD=0,9217. Séparez-les par des espaces.

@@ -123,7 +123,7 @@ problem-malformed-text = Rien n’a été modifié. Revenez en arrière et envoy
 problem-too-large = Ce formulaire est trop volumineux
 problem-too-large-text = Ce formulaire est limité à { $size }, fichiers compris. Rien n’a été modifié. Revenez en arrière, puis raccourcissez la saisie ou choisissez un fichier plus petit.
 problem-busy = Le registre est surchargé
-problem-busy-text = Rien n’a été modifié. Réessayez dans un instant.
+problem-busy-text = La demande n’a pas abouti. Réessayez dans un instant.
 problem-too-many = Trop de requêtes
 problem-too-many-text = Votre adresse IP a atteint la limite. Rien n’a été modifié. Réessayez dans { $n } min.
 problem-refused = Impossible de traiter cette demande
@@ -132,13 +132,13 @@ problem-fault = Une erreur s’est produite
 problem-fault-text = Si vous faisiez une modification, vérifiez si elle a été appliquée. Les détails figurent dans le journal du nœud.
 unavailable-no-leader = Le cluster n’a pas de leader : impossible d’enregistrer. Réessayez dans quelques secondes.
 unavailable-unknown = Le délai est dépassé ; la modification a peut-être été enregistrée.
-unavailable-busy = Le registre est surchargé. Rien n’a été modifié. Réessayez.
-unavailable-over-budget = Votre quota d’écritures est épuisé. Rien n’a été modifié. Réessayez dans quelques minutes.
+unavailable-busy = Le registre est surchargé. Réessayez.
+unavailable-over-budget = Votre quota d’écritures est épuisé. Réessayez dans quelques minutes.
 unavailable-clock = Impossible d’enregistrer : les horloges des nœuds sont désynchronisées.
 unavailable-restore-hold = Le registre a été restauré à partir d’une sauvegarde et ne peut pas enregistrer cette modification avant sa remise en service. Réessayez plus tard.
-unavailable-node = Ce nœud ne peut rien enregistrer pour le moment. Rien n’a été modifié. Réessayez.
-outcome-internal = Une erreur interne s’est produite. Rien n’a été modifié.
-outcome-late = La demande a expiré, ou quelqu’un a modifié l’objet entre-temps. Rien n’a été modifié.
+unavailable-node = Ce nœud ne peut rien enregistrer pour le moment. Réessayez.
+outcome-internal = Une erreur interne s’est produite.
+outcome-late = La demande a expiré, ou quelqu’un a modifié l’objet entre-temps.
 
 ## Overview
 
@@ -196,8 +196,8 @@ plan-told-text = { $n ->
 plan-created = Création de { $name }
 plan-changed = Modifications de { $name }
 plan-deleted = Suppression de { $name }
-plan-stale = Les détails ont changé depuis votre vérification : rien n’a été enregistré. Vérifiez-les à nouveau.
-plan-failed = Rien n’a été modifié.
+plan-stale = Les détails ont changé depuis votre vérification : la demande n’a pas abouti. Vérifiez-les à nouveau.
+plan-failed = La demande n’a pas abouti.
 send-for-approval = Envoyer pour approbation
 service-create = { $years ->
     [one] Enregistrement, { $years } an

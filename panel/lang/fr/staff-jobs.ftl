@@ -49,6 +49,7 @@ attachment-erase = Effacer le fichier
 attachment-none = Aucun fichier. Joignez une décision ou une capture d’écran.
 attachment-incomplete = Envoi incomplet
 attachment-erased-meanwhile = Quelqu’un a effacé le fichier pendant l’envoi. Il n’est donc pas joint.
+attachment-interrupted = L’envoi a été interrompu. Vérifiez les fichiers du dossier. Si celui-ci est absent ou incomplet, joignez-le à nouveau.
 attachment-hint = 10 Mio au plus. Les fichiers sont chiffrés, réservés au personnel et effacés un an après la clôture du dossier.
 privacy-kind-case-file = Fichier du dossier
 privacy-kept-attachment = Lisez le fichier, puis effacez-le dans son dossier

@@ -183,7 +183,7 @@ billing-missing-tax-rate = Voor deze maand geldt geen btw-tarief.
 billing-missing-defect = De rekening spreekt haar boekingen tegen. Vraag de beheerder de gegevens te controleren.
 billing-missing-exchange-rate = Vul de wisselkoers in.
 billing-missing-seller = Vul uw factuurgegevens aan voordat u een maand afsluit.
-billing-drafts-changed = De facturen zijn gewijzigd sinds uw controle. Er is niets uitgereikt.
+billing-drafts-changed = De facturen zijn gewijzigd sinds uw controle. Er is deze keer niets uitgereikt.
 billing-no-font = De pdf kan deze tekens niet tonen. Vraag een beheerder een lettertype voor facturen toe te voegen.
 billing-rates = Wisselkoersen
 billing-rates-hint = Wat één eenheid in uw belastingvaluta kost, bijvoorbeeld USD=0,9217. Scheid ze met spaties.

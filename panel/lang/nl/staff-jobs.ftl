@@ -49,6 +49,7 @@ attachment-erase = Bestand wissen
 attachment-none = Nog geen bestanden. Voeg een bevel of schermafbeelding toe.
 attachment-incomplete = Onvolledige upload
 attachment-erased-meanwhile = Iemand heeft het bestand tijdens de upload gewist. Het is daarom niet bijgevoegd.
+attachment-interrupted = De upload is onderbroken. Controleer de bestanden van de zaak. Als dit bestand ontbreekt of onvolledig is, voeg het dan opnieuw toe.
 attachment-hint = Maximaal 10 MiB. Bestanden zijn versleuteld, alleen zichtbaar voor medewerkers en worden een jaar na sluiting gewist.
 privacy-kind-case-file = Bestand in zaak
 privacy-kept-attachment = Lees het bestand en wis het in de zaak

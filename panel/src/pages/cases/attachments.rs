@@ -12,6 +12,7 @@ use crate::{
 };
 use operations::{
     Query, Workflow,
+    api_error::ApiErrorKind,
     cases::{AttachCaseFile, AttachmentView, CaseFile, DomainCaseDetails, DownloadCaseFile, EraseCaseFile},
 };
 use registry::{Freshness, Refusal, SvTrid, cases, engine::journal};
@@ -95,6 +96,9 @@ pub async fn upload(ctx: RequestContext) -> PageResult {
                 return Err(PageError::AlreadySent);
             }
             Ok(PageResponse::form_error(form, ctx.t("attachment-erased-meanwhile")))
+        }
+        Err(error) if matches!(error.kind, ApiErrorKind::Unavailable | ApiErrorKind::Unknown) => {
+            Ok(PageResponse::form_error(form, ctx.t("attachment-interrupted")))
         }
         Err(error) => Ok(PageResponse::InvalidForm(Box::new(form.alert(preview::error_alert(&ctx, error)?)))),
     }

@@ -308,3 +308,24 @@ async fn an_error_page_promises_no_input_and_no_safe_retry_without_a_key() {
     assert_has(&page, &["may have been saved"]);
     assert_lacks(&page, &["applied twice"]);
 }
+
+#[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
+async fn an_interrupted_upload_claims_neither_that_nothing_nor_that_all_was_done() {
+    let harness = Harness::new();
+    let id = new_id(&harness).await;
+    assert_eq!(report(&harness, &id, "Spam").await.status, 200);
+
+    let [upload, _] = case_forms(&id);
+    harness.read_faults.fail_after(1, Unavailable::NoLeader);
+    let interrupted = upload.send(&harness).await;
+    assert_has(&interrupted, &["upload was interrupted", "type=\"file\""]);
+
+    harness.read_faults.end_outage();
+    let repeat = upload.send(&harness).await;
+    assert_has(&harness.get("abuse", &repeat.location).await, &["check that its result is complete"]);
+    assert_has(&harness.get("abuse", "/cases/1").await, &["Incomplete upload"]);
+
+    let [again, _] = case_forms(&hidden_field(&interrupted, "once"));
+    assert!(again.send(&harness).await.location.contains("done="));
+}

@@ -176,6 +176,17 @@ async fn marking_all_as_read_does_the_rest_after_it_failed_halfway() {
 
 #[tokio::test]
 #[ignore = "slow: run with tests/run --all"]
+async fn marking_all_as_read_does_not_deny_the_part_that_it_has_done() {
+    let harness = with_domains(80);
+    let newest = hidden_field(&harness.get(USER, "/messages?form=read").await, "newest");
+    harness.read_faults.fail_after(1, registry::Unavailable::Busy);
+    let page = harness.post(USER, "/messages", &[("all", "yes"), ("newest", &newest)]).await;
+    assert_eq!(page.status, 503);
+    assert!(!page.text.contains("Nothing was changed"), "{}", page.text);
+}
+
+#[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn an_interrupted_renewal_continues_and_renews_each_domain_once() {
     let harness = with_domains(2500);
     let form = harness.get(USER, "/bulk?all=yes&q=n0&act=renew").await.text;
