@@ -3,7 +3,7 @@
 //! Commands that need four-eyes approval wait one by one, and the approver decides on them in bulk too.
 
 use super::{
-    confirmation::{find_outcomes, is_expired},
+    confirmation::{find_outcomes, is_expired, maybe_confirmed_alert},
     dry_run::{DryRun, Step, drop_executed, execute_steps, fingerprint, first_refusal},
     effect_cards,
     original_request::OriginalRequest,
@@ -356,9 +356,9 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
 
     // A batch that has begun keeps its ticket, because the svTRIDs in it identify the commands that are done.
     if is_expired(&ctx, ticket.at) && known.is_empty() {
-        return Ok(PageResponse::InvalidForm(Box::new(
-            Box::pin(review_again(ctx.clone(), view, ticket)).await?,
-        )));
+        let planned_at = ticket.at;
+        let page = Box::pin(review_again(ctx.clone(), view, ticket)).await?;
+        return Ok(PageResponse::InvalidForm(Box::new(page.alert(maybe_confirmed_alert(&ctx, planned_at)))));
     }
 
     let needs_code = ctx.is_staff() || ticket.planned.len() > STEP_UP_THRESHOLD;

@@ -42,6 +42,12 @@ pub fn is_expired(ctx: &RequestContext, planned: Timestamp) -> bool {
     ctx.panel.services.backend.now().0 - planned.0 > PREVIEW_TTL_MS
 }
 
+/// The warning for a review so old that [`find_outcomes`] doesn't search for an earlier confirmation.
+pub fn maybe_confirmed_alert(ctx: &RequestContext, planned: Timestamp) -> Option<Alert> {
+    let is_unsearched = is_expired(ctx, planned.plus_ms(OUTCOME_CACHE_MS));
+    is_unsearched.then(|| Alert::new(Severity::Warn, ctx.t("form-maybe-sent-text")))
+}
+
 /// Goes on after step-up authentication, which has given the session a new `cookie`.
 ///
 /// # Errors
@@ -68,10 +74,11 @@ pub async fn reopen(ctx: &RequestContext, text: &str) -> Result<Page, PageError>
     let Ok(view) = ctx.panel.services.backend.view(Freshness::Linearizable).await else {
         return show_again(ctx, ctx.view.clone(), ticket).await;
     };
+    let planned = ticket.at;
     if earlier_outcome(ctx, &view, &mut ticket).await?.is_none()
         && let Some(page) = page_if_outdated(ctx, &view, &mut ticket).await?
     {
-        return Ok(page);
+        return Ok(page.alert(maybe_confirmed_alert(ctx, planned)));
     }
     show_again(ctx, view, ticket).await
 }
@@ -116,11 +123,12 @@ async fn execute_ticket(ctx: &RequestContext, mut ticket: Ticket) -> PageResult 
         Err(error) => return unavailable_response(ctx, ticket, &error).await,
     };
 
+    let planned = ticket.at;
     let outcome = earlier_outcome(ctx, &view, &mut ticket).await?;
     if outcome.is_none()
         && let Some(page) = page_if_outdated(ctx, &view, &mut ticket).await?
     {
-        return Ok(PageResponse::InvalidForm(Box::new(page)));
+        return Ok(PageResponse::InvalidForm(Box::new(page.alert(maybe_confirmed_alert(ctx, planned)))));
     }
 
     if outcome.is_none()

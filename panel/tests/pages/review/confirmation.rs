@@ -1,7 +1,7 @@
 //! A change is previewed, confirmed, and executed once.
 
 use crate::harness::{Harness, assert_has, assert_lacks, confirm, hidden_field};
-use registry::{Actor, Command, contact::ContactDelete};
+use registry::{Actor, Command, MINUTE_MS, contact::ContactDelete};
 
 #[tokio::test]
 #[ignore = "slow: run with tests/run --all"]
@@ -154,4 +154,23 @@ async fn a_review_with_an_unknown_outcome_can_be_confirmed_again() {
         303
     );
     assert_eq!(harness.domain("alpha-name.test").expiry.date(), "2028-01-01");
+}
+
+#[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
+async fn an_old_review_warns_that_it_may_have_been_confirmed_before() {
+    let fields = [("names", "alpha-name.test"), ("act", "renew"), ("years", "1"), ("from", "2027-01-01")];
+    for path in ["/domains/alpha-name.test/renew", "/bulk"] {
+        let harness = Harness::new();
+        let user = "alpha-engineer";
+        let review = harness.post(user, path, &fields).await;
+        confirm(&harness, user, &review).await;
+        for _ in 0..5 {
+            harness.advance(8 * MINUTE_MS);
+            harness.touch_session(user);
+        }
+
+        assert_has(&confirm(&harness, user, &review).await, &["sent this form before"]);
+        assert_eq!(harness.domain("alpha-name.test").expiry.date(), "2028-01-01");
+    }
 }
