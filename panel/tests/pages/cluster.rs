@@ -53,7 +53,7 @@ async fn a_leader_transfer_does_nothing_in_a_later_term_than_its_form() {
     let path = "/cluster/leader";
     assert_eq!(hidden_field(&harness.get("operator", path).await, "term"), "2");
     assert_eq!(harness.post("operator", path, &[("term", "2")]).await.location, "/cluster?moved=2");
-    assert_has(&harness.post("operator", path, &[("term", "1")]).await, &["A leader was elected after"]);
+    assert_has(&harness.post("operator", path, &[("term", "1")]).await, &["The leader may have changed"]);
 }
 
 #[tokio::test]
