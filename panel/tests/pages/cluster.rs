@@ -230,3 +230,13 @@ async fn the_live_part_has_the_header_and_no_leader_that_is_gone() {
     assert_has(&page, &["class=\"lede meta\"", "Writes are unavailable", "The cluster has no leader"]);
     assert_lacks(&page, &["leader: node", "voter leads", "class=\"link\"", "Background jobs"]);
 }
+
+#[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
+async fn a_failed_leader_transfer_can_be_sent_again() {
+    let harness = Harness::new();
+    for _ in 0..2 {
+        let page = harness.post("operator", "/cluster/leader", &[("term", "2"), ("once", "id.1")]).await;
+        assert_has(&page, &["there is no other voter"]);
+    }
+}

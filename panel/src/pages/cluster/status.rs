@@ -329,7 +329,7 @@ pub async fn transfer_leadership(ctx: RequestContext) -> PageResult {
         }
         Err(error) => {
             let text = ctx.t_args("leader-not-moved", &[("why", error.to_string().into())]);
-            Ok(page.block(Alert::new(Severity::Error, text)).into())
+            Ok(PageResponse::form_error(page, text))
         }
     }
 }
