@@ -71,21 +71,36 @@ pub async fn reopen(ctx: &RequestContext, text: &str) -> Result<Page, PageError>
     let mut ticket = open_ticket(ctx, text)?;
 
     // Without a leader, nobody knows whether it was confirmed before. It must keep its svTRID then.
-    let Ok(view) = ctx.panel.services.backend.view(Freshness::Linearizable).await else {
-        return show_again(ctx, ctx.view.clone(), ticket).await;
+    let view = match ctx.panel.services.backend.view(Freshness::Linearizable).await {
+        Ok(view) => view,
+        Err(error) => {
+            return show_again(ctx, ctx.view.clone(), ticket, Some(unavailable_alert(ctx, &error))).await;
+        }
     };
     let planned = ticket.at;
-    if earlier_outcome(ctx, &view, &mut ticket).await?.is_none()
-        && let Some(page) = page_if_outdated(ctx, &view, &mut ticket).await?
-    {
+    let steps = ticket.dialog.before.len();
+    let has_outcome = earlier_outcome(ctx, &view, &mut ticket).await?.is_some();
+    if !has_outcome && let Some(page) = page_if_outdated(ctx, &view, &mut ticket).await? {
         return Ok(page.alert(maybe_confirmed_alert(ctx, planned)));
     }
-    show_again(ctx, view, ticket).await
+    let was_confirmed = has_outcome || ticket.dialog.before.len() < steps;
+    let alert = was_confirmed.then(|| Alert::new(Severity::Info, ctx.t("review-confirmed-before")));
+    show_again(ctx, view, ticket, alert).await
 }
 
-async fn show_again(ctx: &RequestContext, view: View, mut ticket: Ticket) -> Result<Page, PageError> {
+/// An `alert` about an earlier confirmation replaces the usual sentence that nothing has changed yet.
+async fn show_again(
+    ctx: &RequestContext,
+    view: View,
+    mut ticket: Ticket,
+    alert: Option<Alert>,
+) -> Result<Page, PageError> {
     let review = Review::of_ticket(ctx, &view, &mut ticket)?;
-    preview_page(ctx, view, &ticket, &review).await
+    let mut page = Box::pin(preview_page(ctx, view, &ticket, &review)).await?;
+    if alert.is_some() {
+        page.subtitle = ticket.dialog.explanation.into_iter().map(Line::from).collect();
+    }
+    Ok(page.alert(alert))
 }
 
 /// Executes a confirmed command.
@@ -287,13 +302,13 @@ async fn submit(
 }
 
 async fn unavailable_response(ctx: &RequestContext, ticket: Ticket, error: &Unavailable) -> PageResult {
+    let page = show_again(ctx, ctx.view.clone(), ticket, Some(unavailable_alert(ctx, error))).await?;
+    Ok(PageResponse::InvalidForm(Box::new(page)))
+}
+
+fn unavailable_alert(ctx: &RequestContext, error: &Unavailable) -> Alert {
     let why = refusal_messages::unavailable_message(ctx.texts, error);
-    let warning = Alert::new(Severity::Warn, format!("{why} {}", ctx.t("review-confirm-again")));
-    let explanation = ticket.dialog.explanation.clone();
-    let mut page = show_again(ctx, ctx.view.clone(), ticket).await?;
-    // A review's usual subtitle says that nothing has changed yet.
-    page.subtitle = explanation.into_iter().map(Line::from).collect();
-    Ok(PageResponse::InvalidForm(Box::new(page.alert(warning))))
+    Alert::new(Severity::Warn, format!("{why} {}", ctx.t("review-confirm-again")))
 }
 
 /// The outcomes of the commands that were submitted already. `since`: when they were previewed.

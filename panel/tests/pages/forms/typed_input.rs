@@ -3,7 +3,7 @@
 use crate::{
     auth::login::{PASSWORD, wall_clock, with_password},
     cases::handling::confirm,
-    harness::{Harness, TestResponse, hidden_field},
+    harness::{Harness, TestResponse, assert_has, assert_lacks, hidden_field},
 };
 use registry::auth::TotpSecret;
 
@@ -75,6 +75,7 @@ async fn a_new_sign_in_returns_to_the_review_or_the_form_and_executes_nothing() 
     assert_eq!(after_sign_in(&harness, "beta-owner", "/apply", &[("ticket", &ticket)]).await.location, "/");
 
     let again = after_sign_in(&harness, "alpha-owner", "/apply", &[("ticket", &ticket)]).await;
+    assert_has(&again, &["Nothing has changed yet"]);
     assert_eq!(harness.get("administrator", "/domains/later.example").await.status, 404);
     let headers = [
         ("sec-fetch-site", "same-origin"),
@@ -91,6 +92,21 @@ async fn a_new_sign_in_returns_to_the_review_or_the_form_and_executes_nothing() 
     assert!(form.text.contains("A long note</textarea>"), "{}", form.text);
     assert!(!harness.get("administrator", "/cases/1").await.text.contains("A long note"));
     assert_eq!(harness.post("", "/apply", &[]).await.location, "/login?to=/");
+}
+
+#[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
+async fn a_confirmed_review_says_so_after_a_new_sign_in() {
+    let harness = Harness::new();
+    let user = "alpha-owner";
+    let review =
+        harness.post(user, "/domains/alpha-name.test/renew", &fields("years=1&from=2027-01-01")).await;
+    let ticket = hidden_field(&review, "ticket");
+    assert_eq!(harness.post(user, "/apply", &[("ticket", &ticket)]).await.status, 303);
+
+    let again = after_sign_in(&harness, user, "/apply", &[("ticket", &ticket)]).await;
+    assert_has(&again, &["confirmed this before"]);
+    assert_lacks(&again, &["Nothing has changed yet"]);
 }
 
 #[tokio::test]
