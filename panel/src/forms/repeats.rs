@@ -134,7 +134,9 @@ impl SentForm {
         let answer = match (route.handler)(RequestContext { form_key, ..ctx.clone() }).await {
             Err(PageError::AlreadySent) => Ok(PageResponse::Redirect(to)),
             Err(PageError::MaybeSent) => Box::pin(ask_to_send_again(ctx, route)).await,
-            Err(PageError::Unavailable(Unavailable::Unknown { .. })) => Err(PageError::OutcomeUnknown),
+            Err(PageError::Unavailable(Unavailable::Unknown { .. })) if attempt.key.is_used() => {
+                Err(PageError::OutcomeUnknown)
+            }
             answer => answer,
         };
         attempt.finish(&answer);

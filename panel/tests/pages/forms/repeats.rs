@@ -307,6 +307,11 @@ async fn an_error_page_promises_no_input_and_no_safe_retry_without_a_key() {
     let page = harness.post("", "/abuse", &fields).await;
     assert_has(&page, &["may have been saved"]);
     assert_lacks(&page, &["applied twice"]);
+
+    // This form has an id, but its command doesn't use the key.
+    let page = harness.post("support", "/logout", &[("once", "id.1")]).await;
+    assert_has(&page, &["may have been saved"]);
+    assert_lacks(&page, &["applied twice"]);
 }
 
 #[tokio::test]
