@@ -122,6 +122,22 @@ async fn names_of_a_zone_are_reserved_until_an_import_brings_them() {
 
 #[tokio::test]
 #[ignore = "slow: run with tests/run --all"]
+async fn the_advice_after_a_refused_row_finishes_the_import() {
+    let node = start().await;
+    write(&node, "files/domains.csv", "name,expiry,registrar\none.xa,2030-01-31,alpha\ntwo.xa,never,alpha\n");
+
+    let run = text(&node, "import run files --skip-refused --reason test").await;
+    let finish = "import finish 1 --force --reason";
+    assert!(run.contains("expect the comparison to fail") && run.contains(finish), "{run}");
+    let compared = text(&node, "import compare files --reason test").await;
+    assert!(compared.contains("Mismatches: 1\n"), "{compared}");
+
+    let finished = text(&node, &format!("{finish} test")).await;
+    assert!(finished.contains("import 1 is finished"), "{finished}");
+}
+
+#[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_domain_that_never_expires_is_not_left_out() {
     let node = start().await;
     write(&node, "files/domains.csv", "name,expiry,registrar\nforever.xa,9999-12-31,alpha\n");

@@ -394,6 +394,7 @@ fn an_import_warns_of_lifted_holds_and_names_its_next_steps() {
     workspace.write("files/domains.csv", domains);
     let output = workspace.run("namingo-admin import run files --reason test");
     assert!(output.contains("1 name on hold will return"), "{output}");
+    assert!(!output.contains("--force"), "{output}");
     // the comparison passes, although the grace period is over
     for step in ["Next: ", "Then: "] {
         workspace.run(output.lines().find_map(|line| line.strip_prefix(step)).unwrap());

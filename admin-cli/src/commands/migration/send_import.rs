@@ -124,12 +124,9 @@ impl ImportArgs {
             omissions.text(),
             plan.notes_text(),
         );
+        let is_complete = plan.refused.count == 0 && input.index.reading.unread.is_empty();
         if open.move_settings.is_none() {
-            text += &format!(
-                "\nNext: namingo-admin import compare {} --reason \"proof of the move\"\n\
-                 Then: namingo-admin import finish {import} --reason \"all names are here\"\n",
-                self.files.arguments().into_iter().map(quote).collect::<Vec<_>>().join(" "),
-            );
+            text += &self.next_steps(import, is_complete);
         }
 
         let report = ImportReport {
@@ -144,9 +141,25 @@ impl ImportArgs {
             notes: plan.notes.groups(),
             reading: &input.index.reading,
         };
-        let is_complete = report.refused == 0 && report.reading.unread.is_empty();
         CommandOutput::new(&report, config::command_hint::complete(&text))
             .map(|output| output.with_success(is_complete))
+    }
+
+    fn next_steps(&self, import: u64, is_complete: bool) -> String {
+        let files = self.files.arguments().into_iter().map(quote).collect::<Vec<_>>().join(" ");
+        let (check, force) = if is_complete {
+            ("", "")
+        } else {
+            (
+                "Some data was skipped, so expect the comparison to fail. Before you finish, check that the \
+                 skipped objects and their references are its only mismatches.\n",
+                " --force",
+            )
+        };
+        format!(
+            "\n{check}Next: namingo-admin import compare {files} --reason \"proof of the move\"\n\
+             Then: namingo-admin import finish {import}{force} --reason \"migration complete\"\n"
+        )
     }
 
     /// Stops before anything is written, unless the options allow what the plan leaves out.
