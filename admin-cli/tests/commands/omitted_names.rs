@@ -131,6 +131,8 @@ async fn the_advice_after_a_refused_row_finishes_the_import() {
     assert!(run.contains("expect the comparison to fail") && run.contains(finish), "{run}");
     let compared = text(&node, "import compare files --reason test").await;
     assert!(compared.contains("Mismatches: 1\n"), "{compared}");
+    let refused = text(&node, "import finish 1 --reason test").await;
+    assert!(refused.contains("the registry may differ from the files"), "{refused}");
 
     let finished = text(&node, &format!("{finish} test")).await;
     assert!(finished.contains("import 1 is finished"), "{finished}");

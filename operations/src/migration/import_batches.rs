@@ -206,8 +206,8 @@ impl Workflow for FinishImport {
         if open.awaits_comparison() {
             if !force {
                 let message = format!(
-                    "import {import} has not passed `import compare`, so registrars could register names \
-                     that it lacks. To finish it anyway, add --force"
+                    "import {import} has not passed `import compare`, so the registry may differ from the \
+                     files. If you expect that, as after --skip-refused, add --force"
                 );
                 return Err(ApiError::new(ApiErrorKind::Refused, "comparison_required", message));
             }
