@@ -140,6 +140,18 @@ async fn the_advice_after_a_refused_row_finishes_the_import() {
 
 #[tokio::test]
 #[ignore = "slow: run with tests/run --all"]
+async fn the_dry_run_counts_each_row_as_accepted_or_refused() {
+    let node = start().await;
+    let rows = "one.xa,2030-01-31,alpha\nunreadable.xa,never,alpha\n-invalid.xa,2030-01-31,alpha\n";
+    write(&node, "files/domains.csv", &format!("name,expiry,registrar\n{rows}"));
+
+    let tried = text(&node, "import dry-run files").await;
+    let words = Vec::from_iter(tried.split_whitespace()).join(" ");
+    assert!(words.contains("ANNOUNCED ACCEPTED REFUSED") && words.contains("domains - 1 2 "), "{tried}");
+}
+
+#[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_domain_that_never_expires_is_not_left_out() {
     let node = start().await;
     write(&node, "files/domains.csv", "name,expiry,registrar\nforever.xa,9999-12-31,alpha\n");

@@ -139,17 +139,16 @@ fn render_contents(plan: &ImportPlan) -> String {
     }
     out.push_str("\n\n");
 
-    let count = |list: &BTreeMap<RecordKind, u64>, kind| list.get(&kind).copied().unwrap_or_default();
     let row = |kind: RecordKind| {
         let promised = index.announced.iter().find(|(known, _)| *known == kind);
         [
             kind.plural().to_owned(),
-            count(&index.counts, kind).to_string(),
             promised.map_or_else(|| "-".to_owned(), |(_, count)| count.to_string()),
-            count(&plan.refused.by_kind, kind).to_string(),
+            index.names(kind).filter(|name| !plan.refused.has(kind, name)).count().to_string(),
+            plan.refused.by_kind.get(&kind).copied().unwrap_or_default().to_string(),
         ]
     };
-    out += &columns(["", "FOUND", "ANNOUNCED", "REFUSED"], &RecordKind::ALL.map(row));
+    out += &columns(["", "ANNOUNCED", "ACCEPTED", "REFUSED"], &RecordKind::ALL.map(row));
 
     out += &render_tlds(plan);
 
