@@ -169,3 +169,16 @@ async fn a_word_finds_the_domains_that_begin_with_it_and_then_those_that_contain
     let names: Vec<_> = links.filter(|name| name.ends_with("dental.example")).collect();
     assert_eq!(names, ["dental.example", "a-dental.example"]);
 }
+
+#[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
+async fn a_short_word_links_to_the_domains_that_contain_it() {
+    let harness = Harness::new();
+    harness.operate(Harness::create_domain("shop99.example", "alpha"));
+
+    let list = format!("/domains?q={}", panel::server::percent_encode("*99*"));
+    let page = harness.get("alpha-owner", "/search?q=99").await;
+    assert_has(&page, &["match only the start of a domain name", list.as_str()]);
+    assert_has(&harness.get("alpha-owner", &list).await, &["shop99.example"]);
+    assert!(!harness.get("alpha-owner", "/search?q=999").await.text.contains("match only the start"));
+}

@@ -136,9 +136,14 @@ pub fn list_url(text: &str) -> String {
     format!("/search?as=list&q={}", percent_encode(text))
 }
 
-/// The filter for the domains that contain a plain word. One or two characters are part of too many names.
+/// One or two characters are part of too many names and references, so the search doesn't look inside those.
+pub fn is_short(text: &str) -> bool {
+    text.len() <= 2
+}
+
+/// The filter for the domains that contain a plain word.
 pub fn anywhere_pattern(text: &str) -> Option<String> {
-    let is_word = text.len() > 2 && text.chars().all(|c| c.is_alphanumeric() || c == '-');
+    let is_word = !text.is_empty() && text.chars().all(|c| c.is_alphanumeric() || c == '-');
     is_word.then(|| format!("*{text}*"))
 }
 
@@ -147,9 +152,8 @@ impl Search<'_> {
         words.to_lowercase().contains(&self.lowercase)
     }
 
-    /// One or two characters are part of too many references.
     fn is_in_reference(&self, reference: &str) -> bool {
-        self.text.len() > 2 && self.is_in(reference)
+        !is_short(self.text) && self.is_in(reference)
     }
 
     fn references_max(&self) -> usize {
@@ -201,6 +205,7 @@ impl Search<'_> {
         // Names that begin with a word come first, and have an index. Finding the others is too slow for suggestions.
         if found.len() < self.limits.hits
             && self.limits.has_all_references
+            && !is_short(self.text)
             && let Some(pattern) = anywhere_pattern(self.text)
         {
             let mut others = self.domains_matching(&DomainFilter { name: Some(pattern), ..filter });

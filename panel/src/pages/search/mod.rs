@@ -108,6 +108,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         page = page.block(hits_card(index, group, &limit));
     }
 
+    page.blocks.extend(short_word_alert(&ctx, text).map(Block::Alert));
     for tab in unfinished {
         let pattern = hits::anywhere_pattern(text).filter(|_| tab == "domains");
         let filter = percent_encode(pattern.as_deref().unwrap_or(text));
@@ -154,6 +155,16 @@ fn hits_card(index: usize, mut group: HitGroup, limit: &RowLimit<'_>) -> Card {
 fn unfinished_alert(ctx: &RequestContext, tab: &str, url: String) -> Alert {
     let text = ctx.t_args("search-unfinished", &[("list", ctx.t(&format!("menu-{tab}")).into())]);
     Alert::new(Severity::Info, Line::from(text).and(Inline::link(url, ctx.t("search-continue"))))
+}
+
+/// Says that a word is too short to be found inside names, and links to the list that finds it there.
+fn short_word_alert(ctx: &RequestContext, text: &str) -> Option<Alert> {
+    if !hits::is_short(text) || !crate::routes::can_open(ctx, "/domains") {
+        return None;
+    }
+    let url = format!("/domains?q={}", percent_encode(&hits::anywhere_pattern(text)?));
+    let link = Inline::link(url, ctx.t_args("search-containing", &[("text", text.into())]));
+    Some(Alert::new(Severity::Info, Line::from(ctx.t("search-short-word")).and(link)))
 }
 
 /// Says with the text `id` that an index is not ready, and links to the same search.
