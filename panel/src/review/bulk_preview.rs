@@ -203,6 +203,7 @@ fn preview_page(
     page.blocks.extend(super::caveats::of_staff(ctx, named)?);
     page.blocks.extend(warnings::remaining(ctx, included.iter().map(|item| &item.command))?);
     page.blocks.extend(included_blocks(ctx, view, &included)?);
+    page.blocks.extend(preview::reason_block(ctx, &batch.reason));
     if let Some(request) = approval::granted_by(view, &batch.commands[0].1)? {
         let author = Section::Properties(approvals::author_properties(ctx, &request)?);
         page = page.block(Card::untitled().section(author));

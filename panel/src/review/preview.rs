@@ -364,10 +364,7 @@ pub(super) async fn preview_page(
         .block(steps_block(ctx, needs_approval))
         .block(Block::Stats(summary::stats(ctx, &[&review.main], needs_approval)?));
     page.blocks.extend(effect_cards::blocks(ctx, view, &ticket.command, &review.main).await?);
-    if !ticket.reason.is_empty() {
-        let reason = vec![Property::new(ctx.t("reason"), ticket.reason.as_str())];
-        page = page.block(Card::untitled().section(Section::Properties(reason)));
-    }
+    page.blocks.extend(reason_block(ctx, &ticket.reason));
     let creates_contact = dialog.before.iter().any(|step| matches!(step.command, Command::ContactCreate(_)));
     if needs_approval && creates_contact {
         page = page.block(Alert::new(Severity::Info, ctx.t("review-contact-created-now")));
@@ -441,6 +438,14 @@ pub fn refusal_alert(ctx: &RequestContext, refusal: &Refusal) -> Alert {
 
     let text = refusal_messages::message_with_advice(ctx, refusal);
     Alert::new(Severity::Error, field_errors::of_refusal(refusal, text))
+}
+
+pub(super) fn reason_block(ctx: &RequestContext, reason: &str) -> Option<Block> {
+    if reason.is_empty() {
+        return None;
+    }
+    let properties = vec![Property::new(ctx.t("reason"), reason)];
+    Some(Card::untitled().section(Section::Properties(properties)).into())
 }
 
 /// Shows a form again, with the reason why it was refused.

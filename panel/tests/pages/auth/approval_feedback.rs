@@ -88,7 +88,7 @@ async fn each_decision_on_a_batch_says_what_it_covers() {
     );
     let fields = [("say", "refuse"), ("all", "yes"), ("reason", "wrong list")];
     let review = harness.post(APPROVER, "/approvals/2", &fields).await;
-    assert_has(&review, &["Reject: Delete 2 domains"]);
+    assert_has(&review, &["Reject: Delete 2 domains", "wrong list"]);
     confirm(&harness, APPROVER, &review).await;
     assert_eq!(pending(&harness), 0);
 
