@@ -134,6 +134,8 @@ async fn the_advice_after_a_refused_row_finishes_the_import() {
     let refused = text(&node, "import finish 1 --reason test").await;
     assert!(refused.contains("the registry may differ from the files"), "{refused}");
 
+    let tried = text(&node, &format!("{finish} test --dry-run")).await;
+    assert!(tried.contains("1 name in xa was left out") && tried.contains("This is a dry run"), "{tried}");
     let finished = text(&node, &format!("{finish} test")).await;
     assert!(finished.contains("import 1 is finished"), "{finished}");
 }

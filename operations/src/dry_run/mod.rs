@@ -20,6 +20,7 @@ use crate::{
     auth::can_await_approval,
     comparison::{Comparison, ObjectChange},
     context::scan,
+    migration::omission_warnings,
     operation::OperationKind,
     shared_services::Services,
 };
@@ -28,6 +29,7 @@ use registry::{
     Actor, Command, Outcome, Refusal, Request,
     audit::history::{CommandPreview, PreviewDraft},
     engine::feature_level,
+    import::ImportEnd,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -227,6 +229,10 @@ async fn describe(context: &Context, view: View, command: Command, tried: TriedC
     let object = if is_about_person { String::new() } else { command.object() };
     let title = format!("run {} {object}", command.name());
     report.warnings = crate::domain::loss_warnings(&view, &preview.losses).unwrap_or_default();
+    if let Command::ImportEnd(ImportEnd { import }) = command {
+        let omitted = scan(view.clone(), move |view| omission_warnings(view, import)).await;
+        report.warnings.extend(omitted.unwrap_or_default());
+    }
     let details = CommandDetails::new(context, view, command, preview.entries).await.unwrap_or_default();
     for effect in details.effects {
         report.effects.extend(effect.to_string().lines().map(str::to_owned));

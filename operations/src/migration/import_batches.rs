@@ -216,7 +216,7 @@ impl Workflow for FinishImport {
             context.submit(Prepared::with_reason(skip, reason.clone())).await?;
         }
 
-        let warnings = scan(context.view().await?, move |view| omission_warnings(view, &open.tlds)).await?;
+        let warnings = scan(context.view().await?, move |view| omission_warnings(view, import)).await?;
         let end = Command::ImportEnd(import::ImportEnd { import });
         let mut receipt = context.submit(Prepared::with_reason(end, reason)).await?.receipt();
         receipt.warnings.extend(warnings);
@@ -225,9 +225,9 @@ impl Workflow for FinishImport {
 }
 
 /// Counts the names in each TLD that this import or an earlier one has left out, and that none has brought since.
-fn omission_warnings(view: &View, tlds: &[DomainName]) -> Result<Vec<String>, ApiError> {
+pub(crate) fn omission_warnings(view: &View, number: u64) -> Result<Vec<String>, ApiError> {
     let mut warnings = Vec::new();
-    for name in tlds {
+    for name in &import::by_number(view, number)?.tlds {
         let Some(found) = view.get(&TLD, name)? else { continue };
         let mut count = 0_u64;
         for row in tld::label_entries(view, found.id, String::new())? {
