@@ -45,6 +45,11 @@ pub enum PageError {
     InvalidForm(Box<Page>),
     /// The user must first give a second factor, on this page.
     StepUpRequired(Box<Page>),
+    /// The page of an outage, which says how to send the same request again.
+    Temporary {
+        status: u16,
+        page: Box<Page>,
+    },
     Refused(Refusal),
     Unavailable(Unavailable),
     Internal(String),
@@ -124,6 +129,7 @@ impl PageError {
 
     pub fn status(&self) -> u16 {
         match self {
+            PageError::Temporary { status, .. } => *status,
             PageError::StepUpRequired(_) => 200,
             PageError::MalformedForm => 400,
             PageError::Unauthenticated => 401,
@@ -140,7 +146,11 @@ impl PageError {
 
     pub fn page(&self, ctx: &RequestContext) -> Page {
         let id = match self {
-            PageError::InvalidForm(page) | PageError::StepUpRequired(page) => return Page::clone(page),
+            PageError::InvalidForm(page)
+            | PageError::StepUpRequired(page)
+            | PageError::Temporary { page, .. } => {
+                return Page::clone(page);
+            }
             PageError::AlreadySent => "form-already-sent",
             PageError::MaybeSent => "form-maybe-sent",
             PageError::OutcomeUnknown => "form-outcome-unknown",

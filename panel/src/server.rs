@@ -9,7 +9,7 @@ use crate::{
     forms::{
         field_errors, file_upload,
         repeats::{self, RequestKind, SentForm},
-        typed_input,
+        resend, typed_input,
     },
     i18n::Texts,
     layout::{self, public_frame},
@@ -38,7 +38,7 @@ use net::{
     http_connection::{ConnectionMetrics, HttpLimits, serve_connection},
 };
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
-use registry::{Command, Freshness, Timestamp, Unavailable, auth, reports::Counter, view};
+use registry::{Command, Freshness, RegistrarId, Timestamp, Unavailable, auth, reports::Counter, view};
 use std::{convert::Infallible, net::IpAddr, sync::Arc, time::Duration};
 use storage::View;
 
@@ -203,6 +203,8 @@ async fn handle(
         }
     }
 
+    resend::restore_id(&mut form);
+    let same_form = resend::same_form(&form, &parts.uri);
     let sent_form = SentForm::take(&mut form, &parts.uri);
 
     let ctx = match build_context(panel, &parts, path, route, form).await {
@@ -215,7 +217,7 @@ async fn handle(
         return Ok(text_response(StatusCode::SERVICE_UNAVAILABLE, text));
     }
 
-    let scheduler = ctx.panel.services.scheduler.clone();
+    let panel = ctx.panel.clone();
     let registrar = ctx.registrar();
     let is_staff = ctx.is_staff();
     let texts = ctx.texts;
@@ -244,11 +246,21 @@ async fn handle(
         } else {
             RequestKind::Get
         };
+        let answer =
+            if is_post && !is_api { answer.map_err(|it| resend::offer(&ctx, it, same_form)) } else { answer };
         respond(&ctx, answer, kind)
     };
-    let answer: BoxFuture<'static, Response<Body>> = Box::pin(texts.scope(answer));
+    Ok(run_fairly(&panel, registrar, is_staff, Box::pin(texts.scope(answer))).await)
+}
 
-    Ok(match registrar {
+async fn run_fairly(
+    panel: &PanelContext,
+    registrar: Option<RegistrarId>,
+    is_staff: bool,
+    answer: BoxFuture<'static, Response<Body>>,
+) -> Response<Body> {
+    let scheduler = panel.services.scheduler.clone();
+    match registrar {
         // A page can compute for long without saying so. All of it counts as the registrar's blocking work.
         Some(id) => {
             scheduler.register(Some(id.0)).run(net::poll_blocking(answer)).await.unwrap_or_else(|_| {
@@ -261,7 +273,7 @@ async fn handle(
         None if is_staff => answer.await,
         // Visitors count as one, together with EPP clients before their login.
         None => scheduler.register(None).run(answer).await,
-    })
+    }
 }
 
 /// For the monthly activity report, a registrar that opens the page of an object has sent an `info` command.

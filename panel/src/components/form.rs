@@ -152,6 +152,11 @@ impl Field {
         Field { form, ..self }
     }
 
+    /// Whether a field that was sent with this name has a password or another secret.
+    pub fn is_secret_name(name: &str) -> bool {
+        Field::SECRETS.contains(&name) || matches!(name, "password" | "repeat" | "current")
+    }
+
     /// An id that is unique on the page.
     fn id(&self) -> String {
         format!("{}{}", self.form, self.name)

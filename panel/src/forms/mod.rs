@@ -34,6 +34,7 @@ pub(crate) mod file_upload;
 pub(crate) mod form_key;
 pub(crate) mod pasted_names;
 pub(crate) mod repeats;
+pub(crate) mod resend;
 pub(crate) mod sealed_field;
 pub(crate) mod typed_input;
 mod types;

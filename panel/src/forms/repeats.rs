@@ -21,7 +21,7 @@ use ring::digest;
 use std::sync::Arc;
 use tokio::sync::{Mutex, OwnedMutexGuard};
 
-const ID_FIELD: &str = "once";
+pub(super) const ID_FIELD: &str = "once";
 /// The query parameter of a page that stands in for a form's result. The script also has it.
 const ALREADY_SENT: &str = "already-sent";
 /// How many forms are remembered. One more replaces the oldest.

@@ -53,7 +53,8 @@ impl PublicFrame {
 /// Adds the language that a visitor chose to a URL. Public pages set no cookie.
 pub fn keep_language(ctx: &RequestContext, url: &str) -> String {
     let is_ours = url.is_empty() || url.starts_with('/') || ctx.panel.lookup_url.as_deref() == Some(url);
-    if !(ctx.is_public && ctx.query.has("lang") && is_ours) {
+    let has_language = url.contains("?lang=") || url.contains("&lang=");
+    if !(ctx.is_public && ctx.query.has("lang") && is_ours) || has_language {
         return url.to_owned();
     }
     let separator = if url.contains('?') { '&' } else { '?' };

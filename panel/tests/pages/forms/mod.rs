@@ -4,6 +4,7 @@ mod advice;
 mod limits;
 mod reasons;
 pub mod repeats;
+mod resend;
 mod stored_values;
 mod typed_input;
 mod untouched_fields;

@@ -269,7 +269,7 @@ async fn a_form_whose_command_was_lost_takes_effect_when_it_is_sent_again() {
     let id = new_id(&harness).await;
     harness.read_faults.lose_commands();
     let unknown = report(&harness, &id, "Spam").await;
-    assert_has(&unknown, &["may have been saved", "Reload this page"]);
+    assert_has(&unknown, &["may have been saved", "applied twice", "Send again"]);
     assert_lacks(&unknown, &["data-result"]);
 
     harness.read_faults.end_outage();
@@ -295,13 +295,8 @@ async fn a_second_click_takes_effect_if_the_cancelled_first_one_did_not() {
 
 #[tokio::test]
 #[ignore = "slow: run with tests/run --all"]
-async fn an_error_page_promises_no_input_and_no_safe_retry_without_a_key() {
+async fn an_error_page_promises_no_safe_retry_without_a_key() {
     let harness = Harness::new();
-    harness.read_faults.fail_after(0, Unavailable::NoLeader);
-    let page = report(&harness, &new_id(&harness).await, "Spam").await;
-    assert_has(&page, &["has no leader"]);
-    assert_lacks(&page, &["still here"]);
-
     harness.read_faults.lose_commands();
     let fields = [("urls", "alpha-name.test"), ("category", "spam"), ("text", "Spam")];
     let page = harness.post("", "/abuse", &fields).await;
