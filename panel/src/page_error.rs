@@ -59,6 +59,15 @@ impl PageError {
     pub fn internal(error: impl std::fmt::Display) -> PageError {
         PageError::Internal(error.to_string())
     }
+
+    /// This node is too far behind to confirm a session.
+    pub fn out_of_date(ctx: &RequestContext, is_post: bool) -> PageError {
+        let advice = ctx.t(if is_post { "problem-behind-form" } else { "problem-behind-page" });
+        let page = Page::new("", ctx.t("problem-unavailable"))
+            .block(Alert::new(Severity::Error, ctx.t("problem-behind-text")))
+            .block(Alert::new(Severity::Info, advice));
+        PageError::Temporary { status: 503, page: Box::new(page) }
+    }
 }
 
 impl From<Refusal> for PageError {

@@ -211,10 +211,8 @@ async fn handle(
         Ok(ctx) => ctx,
         Err(error) => return Ok(text_response(StatusCode::SERVICE_UNAVAILABLE, &error.to_string())),
     };
-    if is_session_unconfirmed(&ctx, route, &parts.headers).await {
-        let text =
-            "this node is out of date, and can't confirm your session; reload later, or use another node";
-        return Ok(text_response(StatusCode::SERVICE_UNAVAILABLE, text));
+    if let Some(user) = unconfirmed_user(&ctx, route, &parts.headers).await {
+        return Ok(out_of_date_response(ctx, &user.language, &parts));
     }
 
     let panel = ctx.panel.clone();
@@ -311,7 +309,8 @@ async fn read_form(
         FORM_BYTES_MAX
     };
     // Only a user gets the room for a larger form.
-    let must_sign_in = route_bytes_max > FORM_BYTES_MAX && !has_session(panel, &parts.headers).await;
+    let must_sign_in =
+        route_bytes_max > FORM_BYTES_MAX && session_user(panel, &parts.headers).await.is_none();
     let bytes_max = if must_sign_in { FORM_BYTES_MAX } else { route_bytes_max };
 
     let mut request = Request::from_parts(parts.clone(), body);
@@ -412,19 +411,38 @@ pub fn is_behind(view: &View, now: Timestamp) -> bool {
     now.0 - view::state_time(view).0 > LAG_MAX_MS
 }
 
-/// Whether only this node's lag keeps a user from a page. Signing in again would not help.
-async fn is_session_unconfirmed(ctx: &RequestContext, route: Option<&Route>, headers: &HeaderMap) -> bool {
-    ctx.current_user.is_none()
+/// The user whom only this node's lag keeps from a page. Signing in again would not help.
+async fn unconfirmed_user(
+    ctx: &RequestContext,
+    route: Option<&Route>,
+    headers: &HeaderMap,
+) -> Option<auth::User> {
+    let is_kept_out = ctx.current_user.is_none()
         && route.is_none_or(|route| route.access.check(ctx).is_err())
-        && is_behind(&ctx.view, ctx.panel.services.backend.now())
-        && has_session(&ctx.panel, headers).await
+        && is_behind(&ctx.view, ctx.panel.services.backend.now());
+    if is_kept_out { session_user(&ctx.panel, headers).await } else { None }
 }
 
-async fn has_session(panel: &PanelContext, headers: &HeaderMap) -> bool {
+/// The session may have ended, so the page takes only its language from the user.
+fn out_of_date_response(mut ctx: RequestContext, language: &str, parts: &Parts) -> Response<Body> {
+    let accepted = parts.headers.get(header::ACCEPT).and_then(|value| value.to_str().ok());
+    if !accepted.unwrap_or_default().contains("text/html") {
+        let text =
+            "this node is out of date, and can't confirm your session; reload later, or use another node";
+        return text_response(StatusCode::SERVICE_UNAVAILABLE, text);
+    }
+
+    ctx.texts = Texts::for_tag(language).unwrap_or(ctx.texts);
+    let is_post = parts.method == axum::http::Method::POST;
+    let kind = if is_post { RequestKind::Form } else { RequestKind::Get };
+    ctx.texts.sync_scope(|| respond(&ctx, Err(PageError::out_of_date(&ctx, is_post)), kind))
+}
+
+async fn session_user(panel: &PanelContext, headers: &HeaderMap) -> Option<auth::User> {
     let backend = &panel.services.backend;
-    let token = session_secret(headers).map(|secret| auth::token(&secret));
-    let found = backend.view(Freshness::Local).await.ok().zip(token);
-    found.is_some_and(|(view, token)| matches!(auth::session(&view, &token, backend.now()), Ok(Some(_))))
+    let token = auth::token(&session_secret(headers)?);
+    let view = backend.view(Freshness::Local).await.ok()?;
+    auth::session(&view, &token, backend.now()).ok()?.map(|(user, _)| user)
 }
 
 /// The secret in the session's cookie.

@@ -134,6 +134,9 @@ problem-too-many-text = { $n ->
 }
 problem-refused = We couldn’t complete this request
 problem-unavailable = Temporarily unavailable
+problem-behind-text = This node is out of date and can’t confirm your session.
+problem-behind-page = Reload this page later, or use another node.
+problem-behind-form = This attempt wasn’t processed, but an earlier one may have been. Reload this page later to send the form again.
 problem-fault = Something went wrong
 problem-fault-text = If you were making a change, check whether it was applied. The node’s log has the details.
 unavailable-no-leader = The cluster has no leader, so changes can’t be saved. Try again in a few seconds.

@@ -64,3 +64,23 @@ async fn an_error_page_offers_a_reload_for_secrets_and_files_and_never_the_inbox
     harness.read_faults.end_outage();
     assert!(send_again(&harness, "abuse", &failed).await.location.contains("done="));
 }
+
+#[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
+async fn a_node_that_is_out_of_date_gives_a_browser_a_page_in_the_users_language() {
+    let harness = Harness::new();
+    assert_eq!(harness.post("support", "/me/language", &[("language", "de")]).await.status, 303);
+    harness.clock.fetch_add(31_000, std::sync::atomic::Ordering::Relaxed);
+    let headers = [("sec-fetch-site", "same-origin"), ("accept", "text/html,*/*;q=0.8")];
+
+    let page = harness.request("support", "GET", "/domains", String::new(), &headers).await;
+    assert_eq!(page.status, 503);
+    assert_has(&page, &["<html lang=\"de\"", "Ihre Sitzung nicht bestätigen"]);
+    assert_lacks(&page, &["id=\"rail\"", "alpha-name.test", "Versuch"]);
+
+    let page = harness.request("abuse", "POST", "/cases/1/comment", "text=Called".into(), &headers).await;
+    assert_eq!(page.status, 503);
+    assert_has(&page, &["wasn’t processed", "an earlier one may have been", "send the form again"]);
+
+    assert!(harness.get("support", "/domains").await.text.starts_with("this node is out of date"));
+}
