@@ -240,3 +240,14 @@ async fn a_failed_leader_transfer_can_be_sent_again() {
         assert_has(&page, &["there is no other voter"]);
     }
 }
+
+#[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
+async fn the_alert_of_a_silent_node_says_nothing_about_the_others() {
+    let silent = |id| MemberStatus { reachable: false, ..fake_node::voter(id) };
+    let members = vec![fake_node::voter(1), silent(2), silent(3)];
+    let harness = Harness::with_cluster(&fake_node::cluster_status("test", 2, members));
+    let page = harness.get("operator", "/cluster").await;
+    assert_has(&page, &["Node 2 isn’t responding", "Node 3 isn’t responding"]);
+    assert_lacks(&page, &["keep running"]);
+}
