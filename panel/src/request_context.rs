@@ -113,6 +113,8 @@ pub struct RequestContext {
     pub current_user: Option<CurrentUser>,
     /// The path with its query. Login redirects back to it.
     pub url: String,
+    /// The pattern of the route, as `/cases/{id}`. It is empty for an unknown path.
+    pub route_path: &'static str,
     pub path: Params,
     pub query: Params,
     pub form: Params,

@@ -386,6 +386,7 @@ async fn build_context(
         current_user,
         // secret links must not reach the log
         url: parts.uri.path_and_query().filter(|_| !is_public).map(ToString::to_string).unwrap_or_default(),
+        route_path: route.map_or("", |route| route.path),
         path,
         query,
         form,

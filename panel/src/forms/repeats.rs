@@ -24,6 +24,16 @@ use tokio::sync::{Mutex, OwnedMutexGuard};
 pub(super) const ID_FIELD: &str = "once";
 /// The query parameter of a page that stands in for a form's result. The script also has it.
 const ALREADY_SENT: &str = "already-sent";
+/// The pages that stand in for a result with a secret.
+const SECRET_PAGES: [&str; 7] = [
+    "/api-tokens",
+    "/webhooks",
+    "/developers/webhooks/{id}",
+    "/me/recovery-codes",
+    "/user/{link}",
+    "/disclosure/new",
+    "/registrant/{link}",
+];
 /// How many forms are remembered. One more replaces the oldest.
 const REMEMBERED_MAX: usize = 10_000;
 /// Anybody can send a form with a long URL, so a repeat leads to the first page instead of a longer destination.
@@ -65,7 +75,12 @@ pub fn id_field() -> Field {
 /// Tells the user why they see this page instead of a form's result.
 pub fn notice(ctx: &RequestContext, kind: RequestKind) -> Option<Alert> {
     let is_repeat = kind == RequestKind::Get && ctx.query.has(ALREADY_SENT);
-    is_repeat.then(|| Alert::new(Severity::Info, ctx.t("form-already-sent-text")))
+    let id = if SECRET_PAGES.contains(&ctx.route_path) {
+        "form-already-sent-secret"
+    } else {
+        "form-already-sent-text"
+    };
+    is_repeat.then(|| Alert::new(Severity::Info, ctx.t(id)))
 }
 
 /// A form with an id, as it was sent.

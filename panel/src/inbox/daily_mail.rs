@@ -79,6 +79,7 @@ async fn send(panel: &Arc<PanelContext>, user: User) -> Result<(), PageError> {
             token: [0; 32],
         }),
         url: String::new(),
+        route_path: "",
         path: Params::default(),
         query: Params::default(),
         form: Params::default(),

@@ -75,7 +75,9 @@ async fn a_second_click_or_a_reload_opens_no_second_case() {
     assert_has(&receipt, &["data-result"]);
 
     let reloaded = report(&harness, &id, "Spam").await;
-    assert_has(&harness.get("", &reloaded.location).await, &["already sent this form"]);
+    let notice = harness.get("", &reloaded.location).await;
+    assert_has(&notice, &["already sent this form, and it was saved"]);
+    assert_lacks(&notice, &["shown only once"]);
     assert_eq!(case_count(&harness), 1);
 
     // Other input is no repeat, and neither is the same input in a new form.
