@@ -150,21 +150,34 @@ impl Texts {
     pub fn relative_time(self, now: Timestamp, at: Timestamp) -> String {
         let away = at.0.saturating_sub(now.0);
         let id = if away <= 0 { "ago" } else { "ahead" };
-        self.t_args(id, &[("span", self.duration(away.abs()).into())])
+        let (unit, count) = largest_unit(away.abs());
+        // German declines these units after a preposition.
+        let unit = if matches!(unit, "years" | "months" | "days") {
+            format!("relative-{unit}")
+        } else {
+            unit.to_owned()
+        };
+        self.t_args(id, &[("span", self.t_args(&unit, &[("n", count.into())]).into())])
     }
 
     /// A length of time in its largest unit.
     pub fn duration(self, ms: i64) -> String {
-        let (id, unit) = match ms {
-            ms if ms >= 730 * DAY_MS => ("years", 365 * DAY_MS),
-            ms if ms >= 90 * DAY_MS => ("months", 30 * DAY_MS),
-            ms if ms >= 2 * DAY_MS => ("days", DAY_MS),
-            ms if ms >= 2 * HOUR_MS => ("hours", HOUR_MS),
-            ms if ms >= 2 * MINUTE_MS => ("minutes", MINUTE_MS),
-            _ => ("seconds", 1000),
-        };
-        self.t_args(id, &[("n", (ms / unit).into())])
+        let (unit, count) = largest_unit(ms);
+        self.t_args(unit, &[("n", count.into())])
     }
+}
+
+/// The id of a unit's text, and how many of it fit into `ms`. Only seconds can be fewer than two.
+fn largest_unit(ms: i64) -> (&'static str, i64) {
+    let (id, unit) = match ms {
+        ms if ms >= 730 * DAY_MS => ("years", 365 * DAY_MS),
+        ms if ms >= 90 * DAY_MS => ("months", 30 * DAY_MS),
+        ms if ms >= 2 * DAY_MS => ("days", DAY_MS),
+        ms if ms >= 2 * HOUR_MS => ("hours", HOUR_MS),
+        ms if ms >= 2 * MINUTE_MS => ("minutes", MINUTE_MS),
+        _ => ("seconds", 1000),
+    };
+    (id, ms / unit)
 }
 
 /// `10,204,118`

@@ -182,3 +182,12 @@ async fn readiness_findings_are_translated_with_their_values_and_commands() {
         assert!(!page.text.contains(&finding.message), "{}", finding.message);
     }
 }
+
+#[test]
+#[ignore = "slow: run with tests/run --all"]
+fn a_german_relative_time_fits_into_a_sentence() {
+    let german = panel::i18n::Texts::for_tag("de").unwrap();
+    let now = crate::harness::START;
+    let times = [23, 72, -72].map(|hours| german.relative_time(now, now.plus_ms(hours * 3_600_000)));
+    assert_eq!(times, ["in 23 Stunden", "in 3 Tagen", "vor 3 Tagen"]);
+}
