@@ -74,6 +74,7 @@
     const inputs = [...form.querySelectorAll("input")];
     const fresh = await swap(form.id, url).catch(() => false);
     if (!fresh) return;
+    fresh.removeAttribute("autocomplete");
     for (const input of inputs) if (input.value !== input.defaultValue) fresh.elements[input.name].value = input.value;
   });
 
@@ -227,8 +228,16 @@
     if (form.method !== "post") return;
     if (form.dataset.sent) return event.preventDefault();
     form.dataset.sent = "1";
+    if (form.matches(".in")) history.replaceState({ ...history.state, once: form.elements.once.value }, "");
   });
   addEventListener("pageshow", () => document.querySelectorAll("form[data-sent]").forEach((form) => delete form.dataset.sent));
+
+  // Back may fetch a form again. The browser restores its input, so it needs the id with which that was sent.
+  const arrival = performance.getEntriesByType("navigation")[0]?.type;
+  for (const form of document.querySelectorAll("form.in[method=post]")) {
+    form.removeAttribute("autocomplete");
+    if (arrival === "back_forward" && history.state?.once) form.elements.once.value = history.state.once;
+  }
 
   // Browsers can't go back to a response to POST, so the history gets a page that they can open. A result gets it at once,
   // so that a reload sends nothing. A review or an error gets it when the user goes on, so that a reload keeps the input.
@@ -250,7 +259,7 @@
     const path = "/domains/new";
     const step = order.elements.step?.value;
     const remember = () => history.replaceState(step && { step, input: [...new FormData(order)] }, "", path);
-    const earlier = performance.getEntriesByType("navigation")[0]?.type !== "navigate" && history.state;
+    const earlier = arrival !== "navigate" && history.state;
     if (earlier?.input) {
       const form = Object.assign(document.createElement("form"), { method: "post", action: `${path}?step=${earlier.step}` });
       for (const [name, value] of earlier.input) form.append(Object.assign(document.createElement("input"), { type: "hidden", name, value }));

@@ -20,7 +20,9 @@ use tests::test_cluster::{TestCluster, connect};
 const TIMEOUT: Duration = Duration::from_secs(60);
 const TABS_MAX: usize = 60;
 /// Chromium's own toolbar, and the processes and frames that it prepares for each page, only cost time here.
-const UNUSED_FEATURES: [&str; 7] = [
+const UNUSED_FEATURES: [&str; 8] = [
+    // Back must fetch a page again, as it does for a user when this cache has expired.
+    "BackForwardCache",
     "InitialWebUI",
     "PreloadTopChromeWebUI",
     "RenderDocument",

@@ -75,6 +75,32 @@ async fn a_public_report_takes_a_domain_out_of_the_zone_and_back() {
 
 #[tokio::test]
 #[ignore = "system test: run with tests/run --all"]
+async fn back_to_a_form_that_is_fetched_again_repeats_no_note() {
+    let registry = TestCluster::start(1, 0);
+    let Some(browser) = Browser::start(&registry, true).await else { return };
+    browser.open("/abuse").await;
+    browser.fill("urls", "https://www.example.test/login").await;
+    browser.fill("text", "It asks for my password").await;
+    browser.click(REVIEW).await;
+    browser.wait_for_text("Case 1").await;
+
+    browser.log_in_by_link(&registry, "staff").await;
+    browser.open("/cases/1?form=comment").await;
+    browser.fill("text", "Called the owner").await;
+    browser.click("#comment-form button").await;
+    browser.back_to("Case 1").await;
+    browser.click("#comment-form button").await;
+    browser.wait_for_done().await;
+    assert_eq!(browser.text().await.matches("Called the owner").count(), 1);
+
+    browser.back_to("Case 1").await;
+    browser.fill("text", "Wrote to the host").await;
+    browser.click("#comment-form button").await;
+    browser.wait_for_text("Wrote to the host").await;
+}
+
+#[tokio::test]
+#[ignore = "system test: run with tests/run --all"]
 async fn forty_domains_go_on_hold_in_four_steps() {
     let registry = TestCluster::start(1, 0);
     let Some(browser) = Browser::start(&registry, true).await else { return };
