@@ -15,7 +15,7 @@ use std::{
     time::Duration,
 };
 use test_support::files_below;
-use tests::http_mock;
+use tests::{http_mock, wait_until};
 
 pub const LOCATION: &str = "s3://store/main";
 /// How many keys a page of a listing has, as at Amazon.
@@ -113,8 +113,8 @@ fn serve(mut stream: &TcpStream, shared: &Mutex<BucketState>) -> io::Result<()> 
         let delay = state.delay;
         drop(state);
 
-        while request.method == "PUT" && is_manifest(&request.key) && shared.lock().holds_manifests {
-            thread::sleep(Duration::from_millis(10));
+        if request.method == "PUT" && is_manifest(&request.key) {
+            wait_until!(!shared.lock().holds_manifests, "the test still holds the manifests");
         }
         thread::sleep(delay);
         let mut response = format!(
