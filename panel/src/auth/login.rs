@@ -6,7 +6,7 @@ use super::{
 };
 use crate::{
     components::{Alert, Block, Field, Form, Inline, Line, Page, Severity},
-    forms::{self, Edited, Password, Text, form, typed_input},
+    forms::{self, Edited, Password, Text, form, form_key, typed_input},
     i18n::Texts,
     page_error::PageError,
     page_response::{PageResponse, PageResult},
@@ -226,8 +226,7 @@ pub async fn is_own_password(ctx: &RequestContext, password: &str) -> Result<boo
 pub async fn logout(ctx: RequestContext) -> PageResult {
     let CurrentUser { user, token, .. } = ctx.current_user()?;
     let end = SessionEnd { user: user.name.clone(), token: Some(*token) };
-    let services = &ctx.panel.services;
-    ctx.send(Command::SessionEnd(end), user.actor(""), services.svtrids.next()).await?;
+    form_key::send(&ctx, Command::SessionEnd(end), user.actor("")).await?;
     Ok(signed_out("/login"))
 }
 

@@ -7,7 +7,7 @@ use crate::{page_error::PageError, request_context::RequestContext};
 use registry::{
     Actor, Command, Freshness, Outcome, Reply, SvTrid,
     auth::{
-        api_token,
+        SessionEnd, api_token,
         sign_in::{self, CredentialEdit, LinkAction},
     },
     crypto::document,
@@ -15,6 +15,7 @@ use registry::{
     engine::journal,
     view,
 };
+use std::sync::atomic::{AtomicBool, Ordering};
 use storage::View;
 use tokio::sync::Mutex;
 
@@ -34,29 +35,41 @@ pub struct FormKey {
     shown_index: u64,
     /// It is locked during the search, so that the other commands of a repeat wait for the result.
     is_taken: Mutex<bool>,
+    has_repeatable_command: AtomicBool,
 }
 
 impl FormKey {
     pub fn new(fingerprint: &[u8], shown_index: u64) -> FormKey {
         let boot = u64::from_be_bytes(fingerprint.first_chunk().copied().unwrap_or_default());
-        FormKey { first: SvTrid { node: NO_NODE, boot, seq: 0 }, shown_index, is_taken: Mutex::new(false) }
+        FormKey {
+            first: SvTrid { node: NO_NODE, boot, seq: 0 },
+            shown_index,
+            is_taken: Mutex::new(false),
+            has_repeatable_command: AtomicBool::new(false),
+        }
     }
 
     /// Whether a command has got its svTRID from this key.
     pub fn is_used(&self) -> bool {
         self.is_taken.try_lock().is_ok_and(|is_taken| *is_taken)
     }
+
+    /// Whether the form's handler may run again although the outcome of its first run is unknown.
+    pub fn allows_retry(&self) -> bool {
+        self.is_used() || self.has_repeatable_command.load(Ordering::Relaxed)
+    }
 }
 
 /// Whether a command may run again for the same form. A sign-in uses up its second factor, and each view of personal data
 /// needs its own record. Messages and a registrant's contacts get a command each, so a form that failed halfway must be able
-/// to do the rest.
+/// to do the rest. A session can end only once.
 fn is_repeatable(command: &Command) -> bool {
     matches!(
         command,
         Command::SessionBegin(_)
             | Command::SessionStepUp(_)
             | Command::SessionAuthenticate(_)
+            | Command::SessionEnd(SessionEnd { token: Some(_), .. })
             | Command::WrongCodeRecord(_)
             | Command::ContactReveal(_)
             | Command::DisclosureReveal(_)
@@ -80,9 +93,14 @@ pub struct SentCommand {
 /// - [`PageError::AlreadySent`]: another node was faster with the same form, so the command's secret must not be shown.
 /// - [`PageError::SecretUnconfirmed`]: the command was executed, but it can't be read whether with this node's secret.
 pub async fn send(ctx: &RequestContext, command: Command, by: Actor) -> Result<SentCommand, PageError> {
-    let services = &ctx.panel.services;
-    let svtrid =
-        if is_repeatable(&command) { services.svtrids.next() } else { Box::pin(next_svtrid(ctx)).await? };
+    let svtrid = if is_repeatable(&command) {
+        if let Some(key) = &ctx.form_key {
+            key.has_repeatable_command.store(true, Ordering::Relaxed);
+        }
+        ctx.panel.services.svtrids.next()
+    } else {
+        Box::pin(next_svtrid(ctx)).await?
+    };
     let outcome = Box::pin(ctx.send(command.clone(), by, svtrid)).await?;
 
     // If two nodes send a form's command at once, the registry executes one, and gives both its outcome.

@@ -44,12 +44,20 @@ tokio::task_local! {
     static SHOWN_INDEX: u64;
 }
 
-/// Where the repeat of a form leads. `None`: the form has done nothing. It is locked while the form is handled.
-type Destination = Mutex<Option<String>>;
+/// What the repeat of a form does.
+#[derive(Default, PartialEq, Eq)]
+enum Repeat {
+    #[default]
+    Run,
+    /// The form has changed something, and led here.
+    Redirect(String),
+    /// Nothing can tell what the form has done, so the user decides.
+    Ask,
+}
 
-/// The forms that are being handled or have changed something, by their fingerprints.
+/// The forms that are being handled or have changed something, by their fingerprints. Each is locked while it is handled.
 #[derive(Default)]
-pub struct SentForms(parking_lot::Mutex<ThrottleTable<Vec<u8>, Arc<Destination>, REMEMBERED_MAX>>);
+pub struct SentForms(parking_lot::Mutex<ThrottleTable<Vec<u8>, Arc<Mutex<Repeat>>, REMEMBERED_MAX>>);
 
 /// The kind of request that a page answers.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -126,10 +134,12 @@ impl SentForm {
         }
 
         let forms = &ctx.panel.memory.sent_forms.0;
-        let destination = forms.lock().record(self.fingerprint.clone(), Arc::default()).clone();
-        let destination = destination.lock_owned().await;
-        if let Some(to) = &*destination {
-            return Ok(PageResponse::Redirect(to.clone()));
+        let repeat = forms.lock().record(self.fingerprint.clone(), Arc::default()).clone();
+        let repeat = repeat.lock_owned().await;
+        match &*repeat {
+            Repeat::Run => {}
+            Repeat::Redirect(to) => return Ok(PageResponse::Redirect(to.clone())),
+            Repeat::Ask => return Box::pin(ask_to_send_again(ctx, route)).await,
         }
 
         let page = if ctx.is_public { self.url.as_str() } else { typed_input::result_page(&self.url) };
@@ -137,24 +147,17 @@ impl SentForm {
         let to = format!("{page}{separator}{ALREADY_SENT}=yes");
         let key = Arc::new(FormKey::new(&self.fingerprint, self.shown_index));
         let form_key = Some(key.clone());
-        let mut attempt = Attempt {
-            ctx,
-            fingerprint: self.fingerprint,
-            key,
-            destination,
-            to: Some(to.clone()),
-            is_answered: false,
-        };
+        let mut attempt = Attempt { ctx, fingerprint: self.fingerprint, key, repeat, is_answered: false };
 
         let answer = match (route.handler)(RequestContext { form_key, ..ctx.clone() }).await {
-            Err(PageError::AlreadySent) => Ok(PageResponse::Redirect(to)),
+            Err(PageError::AlreadySent) => Ok(PageResponse::Redirect(to.clone())),
             Err(PageError::MaybeSent) => Box::pin(ask_to_send_again(ctx, route)).await,
             Err(PageError::Unavailable(Unavailable::Unknown { .. })) if attempt.key.is_used() => {
                 Err(PageError::OutcomeUnknown)
             }
             answer => answer,
         };
-        attempt.finish(&answer);
+        attempt.finish(&answer, &to);
         answer
     }
 }
@@ -179,41 +182,39 @@ pub fn is_final(answer: &PageResult) -> bool {
     )
 }
 
-/// A form that is being handled. It is remembered on drop, because a second click cancels the first request, but not a
-/// command that is on its way. If that command has the form's key, the second click asks the journal instead.
+/// A form that is being handled. A second click cancels the request, and so drops this, but a command may be on its way.
 struct Attempt<'c> {
     ctx: &'c RequestContext,
     fingerprint: Vec<u8>,
     key: Arc<FormKey>,
-    destination: OwnedMutexGuard<Option<String>>,
-    /// Where a repeat leads if a command was begun.
-    to: Option<String>,
+    repeat: OwnedMutexGuard<Repeat>,
     is_answered: bool,
 }
 
 impl Attempt<'_> {
-    fn finish(&mut self, answer: &PageResult) {
+    /// A repeat leads to `stand_in`, unless the answer is a redirect.
+    fn finish(&mut self, answer: &PageResult, stand_in: &str) {
         self.is_answered = true;
-        if let Ok(PageResponse::Redirect(to)) = answer {
-            self.to = Some(to.clone());
-        } else if !is_final(answer) {
-            self.to = None;
+        if !self.ctx.log.has_acted() || !is_final(answer) {
+            return;
         }
+
+        let to = if let Ok(PageResponse::Redirect(to)) = answer { to.as_str() } else { stand_in };
+        let to =
+            if to.len() > DESTINATION_BYTES_MAX { format!("/?{ALREADY_SENT}=yes") } else { to.to_owned() };
+        *self.repeat = Repeat::Redirect(to);
     }
 }
 
 impl Drop for Attempt<'_> {
     fn drop(&mut self) {
-        if self.ctx.log.has_acted() && (self.is_answered || !self.key.is_used()) {
-            let shorten = |to: String| {
-                if to.len() > DESTINATION_BYTES_MAX { format!("/?{ALREADY_SENT}=yes") } else { to }
-            };
-            *self.destination = self.to.take().map(shorten);
+        if !self.is_answered && self.ctx.log.has_acted() && !self.key.allows_retry() {
+            *self.repeat = Repeat::Ask;
         }
 
         // The table and this attempt have a reference each. A further one is that of a repeat that waits.
         let mut forms = self.ctx.panel.memory.sent_forms.0.lock();
-        if self.destination.is_none() && Arc::strong_count(OwnedMutexGuard::mutex(&self.destination)) <= 2 {
+        if *self.repeat == Repeat::Run && Arc::strong_count(OwnedMutexGuard::mutex(&self.repeat)) <= 2 {
             forms.remove(&self.fingerprint);
         }
     }

@@ -295,6 +295,28 @@ async fn a_second_click_takes_effect_if_the_cancelled_first_one_did_not() {
     assert!(second.location.contains("done="), "{second:?}");
 }
 
+/// Sends a form whose command is lost, cancels the request, and sends the form again.
+pub async fn click_twice(harness: &Harness, user: &str, path: &str, fields: &[(&str, &str)]) -> TestResponse {
+    harness.read_faults.hangs.store(true, Ordering::Relaxed);
+    let first = Box::pin(harness.post(user, path, fields));
+    tokio::time::timeout(Duration::from_secs(1), first).await.unwrap_err();
+
+    harness.read_faults.hangs.store(false, Ordering::Relaxed);
+    Box::pin(harness.post(user, path, fields)).await
+}
+
+#[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
+async fn a_second_click_without_a_key_runs_again_or_asks_but_claims_no_success() {
+    let harness = Harness::new();
+    let form = [("once", "id.1")];
+    assert_eq!(click_twice(&harness, "support", "/logout", &form).await.location, "/login");
+
+    let second = click_twice(&harness, "abuse", "/me/sessions", &form).await;
+    assert_has(&second, &["tell whether you’ve sent this form before"]);
+    assert_eq!(harness.get("abuse", "/me").await.status, 200);
+}
+
 #[tokio::test]
 #[ignore = "slow: run with tests/run --all"]
 async fn an_error_page_promises_no_safe_retry_without_a_key() {

@@ -2,6 +2,7 @@
 
 use crate::{
     billing::payments,
+    forms::repeats::click_twice,
     harness::{Harness, TestResponse, assert_has, confirm, hidden_field},
 };
 use registry::{Actor, Command, domain::DomainRenew};
@@ -171,6 +172,21 @@ async fn marking_all_as_read_does_the_rest_after_it_failed_halfway() {
     harness.lose_responses_after(i64::MAX);
     harness.restart_panel();
     assert_eq!(harness.post(USER, "/messages", &fields).await.status, 303);
+    assert!(rows(&harness.get(USER, "/messages").await).is_empty());
+}
+
+#[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
+async fn a_second_click_marks_the_messages_that_the_cancelled_first_one_did_not() {
+    let harness = with_domains(3);
+    let form = harness.get(USER, "/messages?form=read").await;
+    let newest = hidden_field(&form, "newest");
+    let id = hidden_field(&form, "once");
+    assert!(!rows(&harness.get(USER, "/messages").await).is_empty());
+
+    let fields = [("all", "yes"), ("newest", newest.as_str()), ("once", id.as_str())];
+    let second = click_twice(&harness, USER, "/messages", &fields).await;
+    assert_eq!(second.location, "/messages");
     assert!(rows(&harness.get(USER, "/messages").await).is_empty());
 }
 
