@@ -34,6 +34,14 @@ pub fn without_noun(object: &str) -> &str {
     nouns.iter().find_map(|noun| object.strip_prefix(noun)).unwrap_or(object)
 }
 
+/// Whether the journal describes an object in English, as in `case 5` or `seller`, instead of naming it.
+pub fn is_description(object: &str) -> bool {
+    let nouns = ["all", "auction", "jobs", "repository", "retention", "seller", "token"];
+    // An amount such as `5.00 EUR` has no English word.
+    let is_phrase = object.contains([' ', '=']) && object.contains(char::is_lowercase);
+    is_phrase || nouns.contains(&object)
+}
+
 /// The object of a row in a reader's words, if it has a command's stored name or a registrar's number.
 pub fn reworded_object(ctx: &RequestContext, row: &JournalRow) -> Option<String> {
     // `book alpha`

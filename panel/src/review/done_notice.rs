@@ -4,6 +4,7 @@
 use crate::{
     components::{Alert, Inline, Line, Severity},
     request_context::RequestContext,
+    stored_texts,
 };
 use registry::{
     Actor, Outcome, Reply, SvTrid, auth::approval, domain::TransferStatus, engine::journal::JournalRow,
@@ -76,6 +77,7 @@ fn describe(ctx: &RequestContext, row: &JournalRow) -> Option<String> {
     own_text.or_else(|| {
         ctx.texts.find(&format!("did-{command}"), &[])?;
         let what = crate::history::row_label(ctx, row);
-        Some(if name.is_empty() { format!("{what}.") } else { format!("{what}: {name}.") })
+        let has_name = !name.is_empty() && !stored_texts::is_description(&row.object);
+        Some(if has_name { format!("{what}: {name}.") } else { format!("{what}.") })
     })
 }

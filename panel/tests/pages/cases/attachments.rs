@@ -2,7 +2,7 @@
 
 use crate::{
     cases::handling::confirm,
-    harness::{Harness, TestResponse},
+    harness::{Harness, TestResponse, assert_has, assert_lacks},
 };
 use registry::{cases, engine::tables::SEALED_VALUE};
 use storage::{Read, codec};
@@ -34,6 +34,9 @@ async fn a_file_is_encrypted_only_downloaded_by_staff_and_erased_by_two() {
     let content = "<h1>Evidence</h1>".repeat(20_000);
     let done = upload(&harness, "abuse", "/cases/1/files", "Verfügung <1>.html", &content).await;
     assert_eq!(done.status, 303, "{}", done.text);
+    let receipt = harness.get("abuse", &done.location).await;
+    assert_has(&receipt, &["Transaction "]);
+    assert_lacks(&receipt, &[": case 1."]);
 
     let view = harness.view();
     let stored: Vec<u8> =
