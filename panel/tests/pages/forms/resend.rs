@@ -27,7 +27,7 @@ async fn the_button_of_an_error_page_applies_a_form_once() {
     harness.read_faults.fail_after(0, Unavailable::NoLeader);
     let failed = harness.post("", "/abuse?lang=en", &fields).await;
     assert_eq!(failed.status, 503);
-    assert_has(&failed, &["has no leader", "Your input is still here", "Send again"]);
+    assert_has(&failed, &["has no leader", "This sends what you entered again", "Send again"]);
 
     harness.read_faults.end_outage();
     harness.lose_responses_after(0);
