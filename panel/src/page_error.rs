@@ -33,6 +33,8 @@ pub enum PageError {
     MaybeSent,
     /// A form with a key may have changed something. Only the same request can be sent again, because a new form has a new key.
     OutcomeUnknown,
+    /// An operation may have changed something. Its commands lack the form's key, so sending it again could repeat them.
+    OperationTimedOut,
     /// The change was made, but perhaps with the secret of another node that got the same form.
     SecretUnconfirmed,
     /// Too many requests at a time.
@@ -118,9 +120,8 @@ impl From<ApiError> for PageError {
             }
             (None, ApiErrorKind::Forbidden) => PageError::Forbidden,
             (None, ApiErrorKind::Unavailable) => PageError::Busy,
-            (None, ApiErrorKind::Unknown | ApiErrorKind::Internal | ApiErrorKind::Waiting) => {
-                PageError::Internal(error.message)
-            }
+            (None, ApiErrorKind::Unknown) => PageError::OperationTimedOut,
+            (None, ApiErrorKind::Internal | ApiErrorKind::Waiting) => PageError::Internal(error.message),
         }
     }
 }
@@ -149,7 +150,10 @@ impl PageError {
             PageError::Invalid(_) | PageError::InvalidForm(_) | PageError::Refused(_) => 422,
             PageError::Busy | PageError::RateLimited(_) => 429,
             PageError::Internal(_) => 500,
-            PageError::Unavailable(_) | PageError::OutcomeUnknown | PageError::SecretUnconfirmed => 503,
+            PageError::Unavailable(_)
+            | PageError::OutcomeUnknown
+            | PageError::OperationTimedOut
+            | PageError::SecretUnconfirmed => 503,
         }
     }
 
@@ -162,7 +166,7 @@ impl PageError {
             }
             PageError::AlreadySent => "form-already-sent",
             PageError::MaybeSent => "form-maybe-sent",
-            PageError::OutcomeUnknown => "form-outcome-unknown",
+            PageError::OutcomeUnknown | PageError::OperationTimedOut => "form-outcome-unknown",
             PageError::SecretUnconfirmed => "form-secret-unconfirmed",
             PageError::Unauthenticated => "problem-log-in",
             PageError::NotFound => "problem-missing",
@@ -186,6 +190,7 @@ impl PageError {
 
         let text = match self {
             PageError::NotFound if ctx.is_staff() => ctx.t("problem-missing-staff"),
+            PageError::OperationTimedOut => ctx.t("form-outcome-unknown-check"),
             PageError::Invalid(message) => message.clone(),
             PageError::Refused(refusal) => refusal_messages::message_with_advice(ctx, refusal),
             PageError::Unavailable(error) => refusal_messages::unavailable_message(ctx.texts, error),
@@ -209,6 +214,10 @@ impl PageError {
                 crate::components::Inline::link("/login", ctx.t("accounts-back-to-sign-in")).into(),
             ));
         }
-        if ctx.is_public { page } else { page.button(Button::new("/", ctx.t("to-overview"))) }
+        if ctx.is_public || matches!(self, PageError::OperationTimedOut) {
+            page
+        } else {
+            page.button(Button::new("/", ctx.t("to-overview")))
+        }
     }
 }

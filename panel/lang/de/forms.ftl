@@ -15,6 +15,7 @@ form-maybe-sent = Prüfen Sie, bevor Sie das Formular erneut senden
 form-maybe-sent-text = Es lässt sich nicht feststellen, ob Sie dieses Formular schon gesendet haben. Daher wurde jetzt nichts ausgeführt. Prüfen Sie, ob es wirksam wurde. Falls nicht, senden Sie es erneut.
 form-outcome-unknown = Zeitüberschreitung
 form-outcome-unknown-text = Die Änderung wurde möglicherweise gespeichert. Wenn Sie sie von dieser Seite aus erneut senden, wird sie nicht doppelt ausgeführt.
+form-outcome-unknown-check = Die Anfrage wurde möglicherweise ganz oder teilweise ausgeführt. Wenn Sie etwas ändern wollten, prüfen Sie das Ergebnis, bevor Sie es erneut versuchen.
 form-resend = Erneut senden
 form-resend-hint = Damit senden Sie Ihre Eingaben erneut. Sie müssen nichts neu eingeben.
 form-resend-reload = Laden Sie diese Seite neu, um das Formular erneut zu senden.

@@ -15,6 +15,7 @@ form-maybe-sent = Check before you send this form again
 form-maybe-sent-text = We can’t tell whether you’ve sent this form before, so nothing was done now. Check whether it has taken effect. If not, send it again.
 form-outcome-unknown = The request timed out
 form-outcome-unknown-text = The change may have been saved. If you send it again from this page, it won’t be applied twice.
+form-outcome-unknown-check = It may have been completed in full or in part. If you were making a change, check the result before you try again.
 form-resend = Send again
 form-resend-hint = This sends what you entered again. You don’t need to retype it.
 form-resend-reload = Reload this page to send the form again.

@@ -15,6 +15,7 @@ form-maybe-sent = Vérifiez avant de renvoyer ce formulaire
 form-maybe-sent-text = Impossible de savoir si vous avez déjà envoyé ce formulaire. Rien n’a donc été exécuté cette fois. Vérifiez s’il a pris effet. Sinon, renvoyez-le.
 form-outcome-unknown = Délai dépassé
 form-outcome-unknown-text = La modification a peut-être été enregistrée. Si vous la renvoyez depuis cette page, elle ne sera pas appliquée deux fois.
+form-outcome-unknown-check = La demande a peut-être été exécutée en tout ou en partie. S’il s’agissait d’une modification, vérifiez le résultat avant de réessayer.
 form-resend = Renvoyer
 form-resend-hint = Ce bouton renvoie votre saisie. Vous n’avez rien à ressaisir.
 form-resend-reload = Rechargez cette page pour renvoyer le formulaire.

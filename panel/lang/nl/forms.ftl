@@ -15,6 +15,7 @@ form-maybe-sent = Controleer voordat u dit formulier opnieuw verstuurt
 form-maybe-sent-text = Het is niet na te gaan of u dit formulier al hebt verstuurd. Daarom is er nu niets uitgevoerd. Controleer of het is verwerkt. Zo niet, verstuur het dan opnieuw.
 form-outcome-unknown = Time-out
 form-outcome-unknown-text = De wijziging is mogelijk opgeslagen. Als u haar vanaf deze pagina opnieuw verstuurt, wordt ze niet twee keer uitgevoerd.
+form-outcome-unknown-check = Het verzoek is mogelijk geheel of gedeeltelijk uitgevoerd. Wilde u iets wijzigen, controleer dan het resultaat voordat u het opnieuw probeert.
 form-resend = Opnieuw versturen
 form-resend-hint = Hiermee verstuurt u uw invoer opnieuw. U hoeft niets opnieuw in te vullen.
 form-resend-reload = Laad deze pagina opnieuw om het formulier nog eens te versturen.

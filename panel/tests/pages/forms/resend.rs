@@ -67,6 +67,21 @@ async fn an_error_page_offers_a_reload_for_secrets_and_files_and_never_the_inbox
 
 #[tokio::test]
 #[ignore = "slow: run with tests/run --all"]
+async fn an_operation_that_times_out_is_not_offered_again() {
+    let harness = Harness::new();
+    let id = format!("id.{}", harness.index());
+    let fields =
+        [("name", "alpha-name.test"), ("on", "2026-01-01"), ("reason", "court"), ("once", id.as_str())];
+    harness.lose_responses_after(0);
+
+    let page = harness.post("support", "/privacy/registrant", &fields).await;
+    assert_eq!(page.status, 503, "{}", page.text);
+    assert_has(&page, &["The request timed out", "check the result before you try again"]);
+    assert_lacks(&page, &["Send again", "Reload this page", "applied twice", "Go to inbox"]);
+}
+
+#[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
 async fn a_node_that_is_out_of_date_gives_a_browser_a_page_in_the_users_language() {
     let harness = Harness::new();
     assert_eq!(harness.post("support", "/me/language", &[("language", "de")]).await.status, 303);
