@@ -133,11 +133,18 @@ async fn the_advice_after_a_refused_row_finishes_the_import() {
     assert!(compared.contains("Mismatches: 1\n"), "{compared}");
     let refused = text(&node, "import finish 1 --reason test").await;
     assert!(refused.contains("the registry may differ from the files"), "{refused}");
+    let report = text(&node, "doctor --json").await;
+    assert!(report.contains(finish), "{report}");
 
     let tried = text(&node, &format!("{finish} test --dry-run")).await;
     assert!(tried.contains("1 name in xa was left out") && tried.contains("This is a dry run"), "{tried}");
     let finished = text(&node, &format!("{finish} test")).await;
     assert!(finished.contains("import 1 is finished"), "{finished}");
+
+    let accept = "doctor accept imports:1 --reason TEXT";
+    let report = text(&node, "doctor --json").await;
+    assert!(report.contains(accept), "{report}");
+    assert_eq!(run_on(&node, &Vec::from_iter(accept.split(' '))).await.status, 0);
 }
 
 #[tokio::test]

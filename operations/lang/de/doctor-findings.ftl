@@ -90,6 +90,7 @@ doctor-text-import-not-passed-comparison = Import { $number } hat keinen Verglei
 doctor-text-import-skipped-comparison-files = Import { $number } hat den Vergleich mit seinen Dateien übersprungen.
 doctor-text-import-from-version-recorded = Import { $number } stammt aus einer Version, die keinen Vergleich festhielt.
 doctor-text-run-files-options = Führen Sie `{ $code }` mit seinen Dateien und Optionen aus.
+doctor-text-if-only-skipped-data-differs = Wenn nur Daten abweichen, die der Import übersprungen hat, führen Sie `{ $code }` aus.
 doctor-text-take-next-step-names = Führen Sie den nächsten Schritt aus, den `{ $code }` nennt.
 doctor-text-unless-still-running-repeat = Falls er nicht mehr läuft, wiederholen Sie `{ $code }` mit denselben Dateien und Optionen.
 doctor-text-if-you-compared-then = Wenn Sie ihn damals verglichen haben, führen Sie `{ $code }` aus.

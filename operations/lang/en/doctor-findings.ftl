@@ -91,6 +91,7 @@ doctor-text-import-not-passed-comparison = Import { $number } has not passed a c
 doctor-text-import-skipped-comparison-files = Import { $number } has skipped the comparison with its files.
 doctor-text-import-from-version-recorded = Import { $number } is from a version that recorded no comparison.
 doctor-text-run-files-options = Run `{ $code }` with its files and options.
+doctor-text-if-only-skipped-data-differs = If its only mismatches are data that the import skipped, run `{ $code }`.
 doctor-text-take-next-step-names = Take the next step that `{ $code }` names.
 doctor-text-unless-still-running-repeat = Unless it is still running, repeat `{ $code }` with the same files and options.
 doctor-text-if-you-compared-then = If you compared it then, run `{ $code }`.

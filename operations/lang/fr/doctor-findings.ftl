@@ -90,6 +90,7 @@ doctor-text-import-not-passed-comparison = L’import { $number } n’a pas réu
 doctor-text-import-skipped-comparison-files = L’import { $number } a omis la comparaison avec ses fichiers.
 doctor-text-import-from-version-recorded = L’import { $number } provient d’une version qui n’enregistrait pas de comparaison.
 doctor-text-run-files-options = Exécutez `{ $code }` avec ses fichiers et ses options.
+doctor-text-if-only-skipped-data-differs = Si les seuls écarts sont des données que l’import a ignorées, exécutez `{ $code }`.
 doctor-text-take-next-step-names = Passez à l’étape suivante indiquée par `{ $code }`.
 doctor-text-unless-still-running-repeat = S’il n’est plus en cours, relancez `{ $code }` avec les mêmes fichiers et options.
 doctor-text-if-you-compared-then = Si vous l’aviez comparé à l’époque, exécutez `{ $code }`.

@@ -90,6 +90,7 @@ doctor-text-import-not-passed-comparison = Import { $number } heeft geen vergeli
 doctor-text-import-skipped-comparison-files = Import { $number } heeft de vergelijking met de bestanden overgeslagen.
 doctor-text-import-from-version-recorded = Import { $number } komt uit een versie die geen vergelijking vastlegde.
 doctor-text-run-files-options = Voer `{ $code }` uit met de bijbehorende bestanden en opties.
+doctor-text-if-only-skipped-data-differs = Wijken alleen gegevens af die de import heeft overgeslagen, voer dan `{ $code }` uit.
 doctor-text-take-next-step-names = Zet de volgende stap die `{ $code }` noemt.
 doctor-text-unless-still-running-repeat = Loopt de import niet meer, herhaal dan `{ $code }` met dezelfde bestanden en opties.
 doctor-text-if-you-compared-then = Hebt u destijds vergeleken, voer dan `{ $code }` uit.

@@ -65,6 +65,13 @@ fn import_problem(number: u64, import: &Import) -> Option<DoctorFinding> {
     let finding = |status, message| Imports.finding(status, &number.to_string(), message);
     let open = finding(FindingStatus::Failure, text!("import-open-nobody-can", number));
     let compare = text!("run-files-options", code = "namingo-admin import compare FILES --reason TEXT");
+    // An import with skipped data can never pass the comparison.
+    let way_out = if import.ended.is_none() {
+        format!("namingo-admin import finish {number} --force --reason TEXT")
+    } else {
+        format!("namingo-admin doctor accept imports:{number} --reason TEXT")
+    };
+    let compare = compare.and(text!("if-only-skipped-data-differs", code = way_out));
 
     Some(if import.is_move() && import.ended.is_none() {
         open.with_step(text!("take-next-step-names", code = "namingo-admin move status"))
