@@ -156,6 +156,11 @@ const QUERIES: &str = "
     disclosure list
     billing statement iota EUR
     billing tax 2027
+    settings show
+    query-rule list
+    query-rule show 198.51.100.0/24
+    tld show later
+    registrar show kappa
 ";
 
 /// What the questions of 0.1.0 and 0.2.0 are called today.
@@ -274,7 +279,7 @@ const COMMANDS: &str = r#"
     branding set --name Example|NIC --color 0b6b4f
     tmch load smdrl DIR/smdrl.csv --unsigned
     user invite ivy --role owner --registrar beta --email ivy@beta.example
-    billing import DIR/statement.csv --currency EUR
+    billing import DIR/statement.csv --currency EUR --encoding windows-1252
     tld apply DIR/shop.toml --plan PLAN --reason opening
     domain create café.shop --registrar alpha
     epp --as alpha create waiting.shop
@@ -349,6 +354,14 @@ const COMMANDS: &str = r#"
     tld apply DIR/letter.toml --plan PLAN --reason opening
     domain create asked.letter --registrar alpha --registrant demo-holder
     disclosure enter asked.letter --arrived 2027-01-10 --kind authority --ground crime --fields name --person Police --why fraud
+    settings set --terms For|information|only. --terms-url https://nic.example/terms --whois-rate 600
+    query-rule add 198.51.100.0/24 --block --until 2090-01-01T00:00:00Z --reason scraper
+    query-rule add 2001:db8::/48 --rate 10 --quota 1000 --service rdap --reason busy
+    tld create later --minimum-data
+    registrar create kappa --name Kappa --allow-from-anywhere
+    registrar freeze kappa --note stolen
+    registrar unfreeze kappa --replace-credentials --reason cleaned
+    keys export DIR/recovery.keys
     approval settings --registrar-access true --payments true
     keys rotate
 "#;
