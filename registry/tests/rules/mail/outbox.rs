@@ -115,6 +115,23 @@ fn refused_mail_is_deferred_and_given_up_after_ninety_days() {
     assert_eq!(outbox::queue(&fixture.view(), fixture.now()).unwrap().today.given_up, 1);
 }
 
+/// Ninety days of tries are too long for the histories that a release keeps.
+#[test]
+fn a_refused_mail_still_waits_after_six_days() {
+    let fixture = with_mails(1);
+    let first = next(&fixture).unwrap().key;
+    fixture.done(&Actor::System, done(first, refused(), None));
+    fixture.advance(1);
+    fixture.operate(Command::MailQueueAction(MailQueueAction::Retry));
+
+    fixture.advance(6 * 24 * HOUR_MS);
+    fixture.heartbeat();
+    fixture.done(&Actor::System, done(first, refused(), Some(1)));
+    let queue = outbox::queue(&fixture.view(), fixture.now()).unwrap();
+    assert!(!queue.waiting.is_empty());
+    assert_eq!(queue.today.given_up, 0);
+}
+
 #[test]
 fn a_dropped_mail_is_counted() {
     let fixture = with_mails(1);
