@@ -42,7 +42,7 @@ checks! {
     Integrity "integrity" "data" text!("last-data-check-found"),
     Retention "retention" "data" text!("unused-contacts-hosts-retention"),
     Backup "backup" "data" text!("every-voter-verified-recent"),
-    RecoveryKey "recovery-key" "data" text!("backups-need-no-export"),
+    RecoveryKey "recovery-key" "data" text!("no-recovery-key-due"),
     Escrow "escrow" "data" text!("escrow-agent-recent-deposit"),
     Tmch "tmch" "data" text!("no-launch-lacks-fresh"),
     Serials "serials" "dns" text!("all-zones-published-their"),
