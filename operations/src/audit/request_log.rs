@@ -64,7 +64,8 @@ impl RequestLog {
         }
     }
 
-    /// Whether the request has begun a command or an action, whatever became of it.
+    /// Whether the request has begun a command or an action, whatever became of it. A search for contacts doesn't count:
+    /// it only helps to fill in a form, which is still unsaved afterwards.
     pub fn has_acted(&self) -> bool {
         self.state.lock().has_acted
     }
@@ -82,7 +83,7 @@ impl RequestLog {
 
     /// Begins the line of a command. Call it before the command is submitted.
     pub fn begin_command(&self, command: &Command, svtrid: SvTrid) -> CommandLine<'_> {
-        self.state.lock().has_acted = true;
+        self.state.lock().has_acted |= !matches!(command, Command::ContactSearch(_));
 
         // Whoever fills in a public form, such as an abuse report, uses no access. Their address stays out of the log.
         let is_visitor = self.client.user.is_none() && self.client.credential.is_none();

@@ -45,6 +45,8 @@ fn rows_since(registry: &TestCluster, since: Timestamp) -> Vec<Row> {
 pub fn assert_nothing_happened_twice(registry: &TestCluster, user: &str, repeats: &[Repeat]) {
     let mut rows = rows_since(registry, repeats.first().expect("a form").first.start);
     rows.retain(|row| row.outcome == "done" && row.due.is_none() && !row.verb.ends_with("_touch"));
+    // A search changes nothing, and the journal records each one.
+    rows.retain(|row| row.verb != "contact_search");
 
     let mut changes = 0;
     let mut findings = Vec::new();

@@ -187,6 +187,20 @@ async fn the_same_form_from_another_user_is_no_repeat() {
     }
 }
 
+#[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
+async fn a_search_for_a_registrant_is_no_saved_form() {
+    let harness = Harness::new();
+    harness.add_contact("quay", "alpha");
+    let id = new_id(&harness).await;
+    let fields = [("find", "person quay"), ("tech", "as-typed"), ("once", id.as_str())];
+    for _ in 0..2 {
+        let found = harness.post("support", "/domains/alpha-name.test/update", &fields).await;
+        assert_has(&found, &["value=\"quay-owner\"", "as-typed"]);
+        assert_lacks(&found, &["data-result"]);
+    }
+}
+
 /// Writes more rows than are searched, and lets time pass. The next request reaches another node.
 fn keep_busy(harness: &mut Harness, minutes: i64) {
     for _ in 0..=SEARCH_LIMIT {
