@@ -17,23 +17,27 @@ const ROWS_SEARCHED: usize = 5000;
 /// The message for the change in the query's `done`.
 pub fn from_query(ctx: &RequestContext) -> Option<Alert> {
     let svtrid: SvTrid = ctx.query.get("done").parse().ok()?;
-    (!is_request_without_news(ctx, svtrid)).then(|| for_change(ctx, svtrid))
+    is_news(ctx, svtrid).then(|| for_change(ctx, svtrid))
 }
 
-/// "Sent for approval" is only for the author, who may pass the address on to a colleague, and only while the request waits.
-fn is_request_without_news(ctx: &RequestContext, svtrid: SvTrid) -> bool {
-    let Some(current) = ctx.current_user.as_ref() else { return false };
-    let Ok(Some(row)) = view::recent_journal_row(&ctx.view, svtrid, ROWS_SEARCHED) else { return false };
-    let Outcome::Done(Reply::ApprovalRequested { number, .. }) = row.outcome else { return false };
-    let is_pending = approval::by_number(&ctx.view, number).is_ok_and(|it| it.is_pending(ctx.state_time()));
-    !is_pending || row.by.user_name() != Some(current.user.name.as_str())
+/// The address can be reloaded much later, or passed on to a colleague. Without its row, a change can't be told from a
+/// request for approval, and "Sent for approval" holds only while the request waits.
+fn is_news(ctx: &RequestContext, svtrid: SvTrid) -> bool {
+    let Some(row) = own_row(ctx, svtrid) else { return false };
+    let Outcome::Done(Reply::ApprovalRequested { number, .. }) = row.outcome else { return true };
+    approval::by_number(&ctx.view, number).is_ok_and(|it| it.is_pending(ctx.state_time()))
+}
+
+/// The row of a recent command that the user has sent or approved.
+fn own_row(ctx: &RequestContext, svtrid: SvTrid) -> Option<JournalRow> {
+    let own = ctx.current_user.as_ref()?.user.name.as_str();
+    let is_own = |by: &Actor| by.user_name() == Some(own);
+    let row = view::recent_journal_row(&ctx.view, svtrid, ROWS_SEARCHED).ok().flatten();
+    row.filter(|row| is_own(&row.by) || row.approver.as_ref().is_some_and(is_own))
 }
 
 pub fn for_change(ctx: &RequestContext, svtrid: SvTrid) -> Alert {
-    let own = ctx.current_user.as_ref().map(|current| current.user.name.as_str());
-    let is_own = |by: &Actor| own.is_some() && by.user_name() == own;
-    let row = view::recent_journal_row(&ctx.view, svtrid, ROWS_SEARCHED).ok().flatten();
-    let row = row.filter(|row| is_own(&row.by) || row.approver.as_ref().is_some_and(is_own));
+    let row = own_row(ctx, svtrid);
     let text = row.and_then(|row| describe(ctx, &row)).unwrap_or_else(|| ctx.t("done-saved"));
     let reference = ctx.t_args("done-reference", &[("id", svtrid.to_string().into())]);
     Alert::new(Severity::Ok, Line::from(Inline::Strong(text)).and(Inline::Muted(reference)))

@@ -57,3 +57,25 @@ async fn an_approved_request_no_longer_says_that_it_was_sent_for_approval() {
     harness.run_ok(&harness.user("second").actor(""), grant);
     assert_lacks(&harness.get("administrator", &path).await, &["id=\"done\""]);
 }
+
+#[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
+async fn a_request_whose_row_is_not_found_is_not_called_saved() {
+    let harness = Harness::new();
+    harness.operate(add_user("second", Role::Administrator, None));
+    harness.fall_behind();
+    let review = harness.post("administrator", "/registrars/alpha/suspend", &[REASON]).await;
+    let path = confirm(&harness, "administrator", &review).await.location;
+    assert!(path.starts_with("/approvals/1?done="), "{path}");
+    assert_lacks(&harness.get("administrator", &path).await, &["id=\"done\""]);
+}
+
+#[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
+async fn the_link_to_a_result_confirms_nothing_to_a_colleague() {
+    let harness = Harness::new();
+    let review = harness.post("administrator", "/registrars/alpha/suspend", &[REASON]).await;
+    let path = confirm(&harness, "administrator", &review).await.location;
+    assert_has(&harness.get("administrator", &path).await, &["id=\"done\""]);
+    assert_lacks(&harness.get("support", &path).await, &["id=\"done\""]);
+}
