@@ -184,7 +184,7 @@ search-register = Verfügbarkeit prüfen
 
 ## Review step
 
-plan-lede = Prüfen Sie die Angaben. Noch wurde nichts geändert.
+plan-lede = Prüfen Sie die Angaben. Bis Sie bestätigen, geschieht nichts.
 plan-steps = Schritte
 plan-step-form = Angaben
 plan-step-read = Prüfen

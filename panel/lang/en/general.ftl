@@ -187,7 +187,7 @@ search-register = Check availability
 
 ## Review step
 
-plan-lede = Review the details. Nothing has changed yet.
+plan-lede = Review the details. Nothing happens until you confirm.
 plan-steps = Steps
 plan-step-form = Details
 plan-step-read = Review

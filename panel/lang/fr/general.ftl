@@ -181,7 +181,7 @@ search-register = Vérifier la disponibilité
 
 ## Review step
 
-plan-lede = Vérifiez les détails. Rien n’a encore été modifié.
+plan-lede = Vérifiez les détails. Rien ne se passe avant votre confirmation.
 plan-steps = Étapes
 plan-step-form = Détails
 plan-step-read = Vérification

@@ -178,7 +178,7 @@ search-register = Beschikbaarheid controleren
 
 ## Review step
 
-plan-lede = Controleer de gegevens. Er is nog niets gewijzigd.
+plan-lede = Controleer de gegevens. Er gebeurt niets totdat u bevestigt.
 plan-steps = Stappen
 plan-step-form = Gegevens
 plan-step-read = Controleren

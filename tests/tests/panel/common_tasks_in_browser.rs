@@ -116,7 +116,7 @@ async fn accredit_registrar(browser: &Browser) {
         browser.fill(field, text).await;
     }
     browser.press("Continue").await;
-    browser.wait_for_text("Nothing has changed yet").await;
+    browser.wait_for_text("Nothing happens until you confirm").await;
     browser.press("Send for approval").await;
     browser.wait_for_text("Sent for approval").await;
     assert!(browser.steps() <= 6);
@@ -167,7 +167,7 @@ async fn register_domains(browser: &Browser, has_scripts: bool) {
     browser.wait_for_text("available").await;
     browser.press("Continue").await;
     browser.press("Continue").await;
-    browser.wait_for_text("Nothing has changed yet").await;
+    browser.wait_for_text("Nothing happens until you confirm").await;
     browser.press("Register domain").await;
     browser.wait_for_done().await;
     browser.wait_for_text("saltworks").await;
@@ -175,11 +175,11 @@ async fn register_domains(browser: &Browser, has_scripts: bool) {
     browser.open("/domains/new?names=saltpan.example,saltmarsh.example").await;
     browser.press("Continue").await;
     browser.press("Continue").await;
-    browser.wait_for_text("Nothing has changed yet").await;
+    browser.wait_for_text("Nothing happens until you confirm").await;
     if has_scripts {
         browser.back_to("Add name servers").await;
         browser.press("Continue").await;
-        browser.wait_for_text("Nothing has changed yet").await;
+        browser.wait_for_text("Nothing happens until you confirm").await;
     }
     browser.press("Register").await;
     browser.wait_for_text("2 of 2 domains registered").await;
@@ -206,13 +206,13 @@ async fn rotate_certificate(browser: &Browser) {
         browser.open("/access?form=certificate").await;
         browser.fill("certificate", &pem()).await;
         browser.press("Continue").await;
-        browser.wait_for_text("Nothing has changed yet").await;
+        browser.wait_for_text("Nothing happens until you confirm").await;
         browser.press("Update EPP access").await;
         browser.wait_for_done().await;
     }
     browser.click("main a[href$='form=withdraw']").await;
     browser.press("Revoke").await;
-    browser.wait_for_text("Nothing has changed yet").await;
+    browser.wait_for_text("Nothing happens until you confirm").await;
     browser.press("Update EPP access").await;
     browser.wait_for_done().await;
 }

@@ -75,7 +75,7 @@ async fn a_new_sign_in_returns_to_the_review_or_the_form_and_executes_nothing() 
     assert_eq!(after_sign_in(&harness, "beta-owner", "/apply", &[("ticket", &ticket)]).await.location, "/");
 
     let again = after_sign_in(&harness, "alpha-owner", "/apply", &[("ticket", &ticket)]).await;
-    assert_has(&again, &["Nothing has changed yet"]);
+    assert_has(&again, &["Nothing happens until you confirm"]);
     assert_eq!(harness.get("administrator", "/domains/later.example").await.status, 404);
     let headers = [
         ("sec-fetch-site", "same-origin"),
@@ -106,7 +106,7 @@ async fn a_confirmed_review_says_so_after_a_new_sign_in() {
 
     let again = after_sign_in(&harness, user, "/apply", &[("ticket", &ticket)]).await;
     assert_has(&again, &["confirmed this before"]);
-    assert_lacks(&again, &["Nothing has changed yet"]);
+    assert_lacks(&again, &["Nothing happens until you confirm"]);
 }
 
 #[tokio::test]

@@ -146,7 +146,7 @@ async fn a_review_with_an_unknown_outcome_can_be_confirmed_again() {
     harness.read_faults.lose_commands();
     let unknown = confirm(&harness, user, &review).await;
     assert_has(&unknown, &["may have been saved", "Your input is still here"]);
-    assert_lacks(&unknown, &["Nothing has changed yet"]);
+    assert_lacks(&unknown, &["Nothing happens until you confirm"]);
 
     harness.read_faults.end_outage();
     assert_eq!(
