@@ -64,8 +64,7 @@ impl RequestLog {
         }
     }
 
-    /// Whether the request has begun a command or an action, whatever became of it. A search for contacts doesn't count:
-    /// it only helps to fill in a form, which is still unsaved afterwards.
+    /// Whether the request has begun a command or an action, whatever became of it.
     pub fn has_acted(&self) -> bool {
         self.state.lock().has_acted
     }
@@ -83,7 +82,10 @@ impl RequestLog {
 
     /// Begins the line of a command. Call it before the command is submitted.
     pub fn begin_command(&self, command: &Command, svtrid: SvTrid) -> CommandLine<'_> {
-        self.state.lock().has_acted |= !matches!(command, Command::ContactSearch(_));
+        // A search only helps to fill in a form, which is still unsaved afterwards. A reset is requested only for a user
+        // who exists, and the response must not show that.
+        let is_unnoticed = matches!(command, Command::ContactSearch(_) | Command::PasswordResetRequest(_));
+        self.state.lock().has_acted |= !is_unnoticed;
 
         // Whoever fills in a public form, such as an abuse report, uses no access. Their address stays out of the log.
         let is_visitor = self.client.user.is_none() && self.client.credential.is_none();
@@ -193,5 +195,24 @@ fn with_error(event: SecurityEvent, error: &ApiError) -> SecurityEvent {
     match error.kind {
         ApiErrorKind::Unknown => SecurityEvent { outcome: EventOutcome::Unknown, ..event },
         _ => event.failed(&error.reason),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use registry::auth::sign_in::PasswordResetRequest;
+    use security_log::Interface;
+
+    #[test]
+    fn a_reset_request_leaves_no_trace_in_its_response() {
+        let log = RequestLog::new(Client::anonymous(Interface::Panel, None), "POST /login/forgot");
+        let svtrid = SvTrid { node: 1, boot: 1, seq: 1 };
+        let reset = Command::PasswordResetRequest(PasswordResetRequest { name: "support".into() });
+        drop(log.begin_command(&reset, svtrid));
+        assert!(!log.has_acted());
+
+        drop(log.begin_command(&Command::Heartbeat, svtrid));
+        assert!(log.has_acted());
     }
 }
