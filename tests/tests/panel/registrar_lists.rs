@@ -25,7 +25,7 @@ fn fill(registry: &TestCluster, domains: usize) {
         }
     });
     admin_args(registry, &["billing", "account", "alpha", "EUR"]);
-    admin_args(registry, &["billing", "pay", "alpha", "30000.00 EUR", "--reference", "bank-1"]);
+    admin_args(registry, &["billing", "pay", "alpha", "60000.00 EUR", "--reference", "bank-1"]);
     registry.set_policy("example", &PRICES);
     for number in 1..=domains / DOMAINS_PER_MESSAGE {
         admin_args(registry, &["domain", "hold", &name(number), "--reason", &format!("complaint {number}")]);
@@ -97,5 +97,5 @@ async fn full_size_reads_the_newest_message_and_renews_a_whole_filter_once() {
     browser.resend().await;
     browser.wait_for_text(&completed).await;
     browser.open("/registrars/alpha").await;
-    browser.wait_for_text(&euros(3_000_000 - price)).await;
+    browser.wait_for_text(&euros(6_000_000 - price)).await;
 }
