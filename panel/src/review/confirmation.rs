@@ -362,7 +362,7 @@ async fn outcome_response(ctx: &RequestContext, ticket: &Ticket, outcome: Outcom
     let secret = Section::Properties(vec![Property::new(label.clone(), Inline::Code(secret.clone()))]);
     Ok(Page::new("", title.clone())
         .button(Button::new(to, ctx.t("continue")).primary())
-        .block(done_notice::for_change(&latest, ticket.svtrid))
+        .alert(done_notice::for_change(&latest, ticket.svtrid))
         .block(Card::untitled().section(secret).footer(ctx.t("done-secret-hint")))
         .into())
 }

@@ -17,13 +17,11 @@ const ROWS_SEARCHED: usize = 5000;
 /// The message for the change in the query's `done`.
 pub fn from_query(ctx: &RequestContext) -> Option<Alert> {
     let svtrid: SvTrid = ctx.query.get("done").parse().ok()?;
-    is_news(ctx, svtrid).then(|| for_change(ctx, svtrid))
+    for_change(ctx, svtrid)
 }
 
-/// The address can be reloaded much later, or passed on to a colleague. Without its row, a change can't be told from a
-/// request for approval, and "Sent for approval" holds only while the request waits.
-fn is_news(ctx: &RequestContext, svtrid: SvTrid) -> bool {
-    let Some(row) = own_row(ctx, svtrid) else { return false };
+/// The address can be reloaded much later, and "Sent for approval" holds only while the request waits.
+fn is_news(ctx: &RequestContext, row: &JournalRow) -> bool {
     let Outcome::Done(Reply::ApprovalRequested { number, .. }) = row.outcome else { return true };
     approval::by_number(&ctx.view, number).is_ok_and(|it| it.is_pending(ctx.state_time()))
 }
@@ -36,11 +34,12 @@ fn own_row(ctx: &RequestContext, svtrid: SvTrid) -> Option<JournalRow> {
     row.filter(|row| is_own(&row.by) || row.approver.as_ref().is_some_and(is_own))
 }
 
-pub fn for_change(ctx: &RequestContext, svtrid: SvTrid) -> Alert {
-    let row = own_row(ctx, svtrid);
-    let text = row.and_then(|row| describe(ctx, &row)).unwrap_or_else(|| ctx.t("done-saved"));
+/// `None` without the user's own row, because a change can't be told from a request for approval then.
+pub fn for_change(ctx: &RequestContext, svtrid: SvTrid) -> Option<Alert> {
+    let row = own_row(ctx, svtrid).filter(|row| is_news(ctx, row))?;
+    let text = describe(ctx, &row).unwrap_or_else(|| ctx.t("done-saved"));
     let reference = ctx.t_args("done-reference", &[("id", svtrid.to_string().into())]);
-    Alert::new(Severity::Ok, Line::from(Inline::Strong(text)).and(Inline::Muted(reference)))
+    Some(Alert::new(Severity::Ok, Line::from(Inline::Strong(text)).and(Inline::Muted(reference))))
 }
 
 fn describe(ctx: &RequestContext, row: &JournalRow) -> Option<String> {
