@@ -396,6 +396,10 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
                 command.clone()
             };
             let state = match (state, &interrupted) {
+                // The confirmation has skipped it, and an export changes nothing.
+                (ItemState::Ready(_), _) if format == "csv" => {
+                    ItemState::Settled(ItemOutcome::Failed(ctx.t("batch-changed")))
+                }
                 (ItemState::Ready(_), Some(unknown)) => ItemState::Settled(unknown.clone()),
                 _ => state.clone(),
             };

@@ -34,11 +34,12 @@ async fn a_list_is_transferred_in_and_its_codes_are_never_shown_again() {
     let list = format!("alpha-name.test,{CODE}\nalpha-dns.example {CODE}\n{MARK}.test alpha-asked.secure");
     let review = paste(&harness, &list).await;
     assert_has(&review, &["2 domains will be skipped", "Line 3", "code is incorrect"]);
-    assert!(!is_pending(&harness, "alpha-name.test"));
+    let ticket = hidden_field(&review, "ticket");
+    harness.post(USER, "/apply-all", &[("ticket", &ticket), ("as", "csv")]).await;
+    assert!(!is_pending(&harness, "alpha-name.test"), "neither a review nor an export changes anything");
 
     confirm(&harness, USER, &review).await;
     assert!(is_pending(&harness, "alpha-name.test") && !is_pending(&harness, "alpha-dns.example"));
-    let ticket = hidden_field(&review, "ticket");
     let file = harness.post(USER, "/apply-all", &[("ticket", &ticket), ("as", "csv")]).await;
     assert_has(&file, &["\nalpha-name.test,", "\nalpha-dns.example,not applied,", "\nLine 3,not applied,"]);
     let journal = harness.get("administrator", "/journal?kind=all&as=csv").await;
