@@ -75,7 +75,9 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
         let asks_for_digest =
             matches!(request, PeerRequest::Digest { .. } | PeerRequest::DigestOffset { .. });
         if asks_for_digest && self.node.access_of(from) != DataAccess::Full {
-            return Err(RemoteError::new("only voters and standbys get a node's digest"));
+            return Err(RemoteError::new(
+                "a node gives its digest only to the voters and standbys that it knows",
+            ));
         }
 
         let conflicts = &self.node.conflicts;

@@ -261,7 +261,7 @@ async fn a_node_whose_state_differs_is_found_and_withdrawn() {
     }
     let equal = harness.node(2).compare_digests(harness.svtrid(2), true).await.unwrap();
     assert_eq!(equal.differing(), [0_u64; 0], "{equal:?}");
-    assert!(equal.majority.is_some() && equal.members.len() == 4, "{equal:?}");
+    assert!(equal.majority.is_some() && equal.members.values().flatten().count() == 4, "{equal:?}");
 
     // change one node's memory without the log
     let odd = harness.node(4);

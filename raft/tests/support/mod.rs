@@ -228,6 +228,13 @@ impl Harness {
             founded.await.unwrap().unwrap();
         }
         harness.leader().await;
+
+        // Nothing else waits for an edge, and it refuses some requests until it knows the members.
+        let deadline = Deadline::start();
+        while harness.nodes().iter().any(|node| node.store().applied() == 0) {
+            deadline.check("each node has the first entries");
+            tokio::time::sleep(Duration::from_millis(5)).await;
+        }
         harness
     }
 
