@@ -145,19 +145,35 @@ fn a_password_in_a_url_is_a_secret() {
 }
 
 #[test]
-fn the_secret_files_of_a_former_voter_are_found_but_not_the_template_of_the_package() {
+fn each_secret_file_is_known_by_its_name() {
+    assert_eq!(
+        Vec::from_iter(parse(WHOLE).secret_file_names()).join(" "),
+        "account.key s3-credentials secret.header secret.key secret.password secret.service secret.stripe secret.url"
+    );
+}
+
+#[test]
+fn an_edge_lists_what_it_does_not_need_but_not_the_template_of_the_package() {
     let machine = tempfile::tempdir().unwrap();
-    let part = parse(WHOLE).edge_text(2).unwrap();
-    let file = ClusterFile::parse(&machine.path().join("cluster.toml"), &part).unwrap();
-    let password = machine.path().join("mail.password");
+    let elsewhere = tempfile::tempdir().unwrap();
+    let stripe = elsewhere.path().join("stripe");
+    let whole = WHOLE.replace("secret.stripe", stripe.to_str().unwrap());
+    let whole = ClusterFile::parse(&machine.path().join("cluster.toml"), &whole).unwrap();
+    let part = ClusterFile::parse(&whole.path, &whole.edge_text(3).unwrap()).unwrap();
     let credentials = machine.path().join("s3-credentials");
+    let account = machine.path().join("account.key");
+    let header = machine.path().join("secret.header");
 
     fs::write(&credentials, "[default]\n#aws_secret_access_key =\n").unwrap();
-    assert!(file.secret_files_beside().is_empty());
+    fs::write(&account, "its own binding\n").unwrap();
+    assert!(whole.possible_secrets_at_edge(3).is_empty());
+    assert_eq!(whole.possible_secrets_at_edge(2), [account].into());
 
     fs::write(&credentials, "[default]\naws_secret_access_key = secret\n").unwrap();
-    fs::write(&password, "secret\n").unwrap();
-    assert_eq!(file.secret_files_beside(), [password, credentials]);
+    fs::write(&header, "secret\n").unwrap();
+    fs::write(&stripe, "secret\n").unwrap();
+    assert_eq!(part.possible_secrets_at_edge(3), [credentials.clone(), header.clone()].into());
+    assert_eq!(whole.possible_secrets_at_edge(3), [credentials, header, stripe].into());
 }
 
 /// Lets a node of the cluster in `authority` join, with its file at `config`.

@@ -51,11 +51,12 @@ impl Observer {
         copies.min_by_key(|copy| !copy.has_secrets)
     }
 
-    pub(super) fn edge_secret_files(&self) -> Vec<String> {
+    pub(super) fn possible_secrets_at_edge(&self) -> Vec<String> {
         if !self.is_machine_of_edge() {
             return Vec::new();
         }
-        self.file.secret_files_beside().iter().map(|path| path.display().to_string()).collect()
+        let files = self.file.possible_secrets_at_edge(self.jobs.cluster.id());
+        files.iter().map(|path| path.display().to_string()).collect()
     }
 
     /// Whether this node is an edge, and nothing else on its machine needs a voter's files.

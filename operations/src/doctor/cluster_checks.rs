@@ -14,7 +14,10 @@ use crate::{
     },
     text,
 };
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    path::Path,
+};
 
 pub(super) fn check(cluster: &ClusterStatus, seen: &Observations) -> Vec<DoctorFinding> {
     let mut found = Vec::new();
@@ -35,7 +38,7 @@ pub(super) fn check(cluster: &ClusterStatus, seen: &Observations) -> Vec<DoctorF
     for (id, node) in &seen.nodes {
         found.extend(clock(*id, node.clock));
         found.extend(node.edge_file_surplus.as_ref().map(|surplus| edge_file(*id, surplus)));
-        found.extend(edge_secrets(*id, &node.edge_secret_files));
+        found.extend(edge_secrets(*id, node, seen));
         found.extend(node.memory_shortage.map(|shortage| {
             Memory.warning(&node_subject(*id), shortage.message(*id)).with_step(shortage.step(*id))
         }));
@@ -224,7 +227,10 @@ fn edge_file(id: u64, EdgeFileSurplus { path, sections, has_secrets }: &EdgeFile
     finding.with_step(step)
 }
 
-fn edge_secrets(id: u64, files: &[String]) -> Option<DoctorFinding> {
+fn edge_secrets(id: u64, edge: &NodeObservation, seen: &Observations) -> Option<DoctorFinding> {
+    let names = seen.nodes.values().flat_map(|node| &node.secret_file_names);
+    let mut files = edge.possible_secrets_at_edge.clone();
+    files.retain(|file| names.clone().any(|name| Path::new(file).ends_with(name)));
     if files.is_empty() {
         return None;
     }
@@ -313,7 +319,21 @@ mod tests {
             let surplus = EdgeFileSurplus { path: "cluster.toml".into(), sections, has_secrets };
             assert_eq!(edge_file(4, &surplus).state(), expected);
         }
-        assert!(edge_secrets(4, &[]).is_none());
-        assert_eq!(edge_secrets(4, &["mail.password".to_owned()]).unwrap().state(), "failure");
+    }
+
+    #[test]
+    fn a_file_at_an_edge_is_a_secret_if_any_node_has_one_of_its_name() {
+        let secret_file_names = ["stripe.key".to_owned()].into();
+        let voter = NodeObservation { secret_file_names, ..NodeObservation::default() };
+        let seen = Observations { nodes: [(1, voter)].into(), ..Observations::default() };
+        let finding_for = |file: &str| {
+            let possible_secrets_at_edge = vec!["/etc/namingo/notes".to_owned(), file.to_owned()];
+            edge_secrets(4, &NodeObservation { possible_secrets_at_edge, ..Default::default() }, &seen)
+        };
+        assert!(finding_for("/etc/namingo/no-stripe.key").is_none());
+
+        let found = finding_for("/etc/namingo/stripe.key").unwrap();
+        assert_eq!(found.state(), "failure");
+        assert!(found.message.ends_with("of a voter: /etc/namingo/stripe.key."), "{}", found.message);
     }
 }

@@ -124,8 +124,10 @@ pub struct NodeObservation {
     pub edge_certificate_problem: Option<String>,
     /// Of an edge: a copy of `cluster.toml` that has more than its part.
     pub edge_file_surplus: Option<EdgeFileSurplus>,
-    /// Of an edge: the files that have a voter's secrets.
-    pub edge_secret_files: Vec<String>,
+    /// The names of the files with secrets in its `cluster.toml`.
+    pub secret_file_names: BTreeSet<String>,
+    /// Of an edge: the files that it doesn't need. Those with one of any node's `secret_file_names` are secrets.
+    pub possible_secrets_at_edge: Vec<String>,
     /// The services whose certificates come from the ACME server.
     pub acme_services: BTreeSet<String>,
     pub rdap_url: Option<String>,

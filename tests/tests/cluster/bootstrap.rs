@@ -213,7 +213,13 @@ fn doctor_finds_a_whole_file_at_the_edge(machines: &Machines) {
     let part = machines.command("c", "admin cluster edge-config 4").output().unwrap().stdout;
     fs::write(machines.path("c/cluster.toml"), part).unwrap();
     machines.run("c", "node check --id 4", 0, "of node 4 are usable");
-    assert!(!findings().contains("edge-file"));
+    assert!(!findings().contains("edge-file") && !findings().contains("edge-secrets"));
+
+    // Only the voters' files name it now.
+    fs::copy(machines.path("tls.key"), machines.path("c/tls.key")).unwrap();
+    machines.wait_until("doctor finds the key", || findings().contains("settings:node-4/edge-secrets"));
+    assert!(findings().contains("tls.key."), "{}", findings());
+    fs::remove_file(machines.path("c/tls.key")).unwrap();
 }
 
 fn the_policies_and_their_examples_apply(machines: &Machines) {

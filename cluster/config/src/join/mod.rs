@@ -87,15 +87,8 @@ fn files_of_role(file: &ClusterFile, node: u64) -> Vec<&str> {
     let mut paths: Vec<&Path> = Vec::new();
     let holds_keys = file.nodes.get(&node).is_some_and(|section| section.role.holds_keys());
     if holds_keys {
-        paths.extend(file.mail.iter().flat_map(|mail| &mail.login).map(|(_, path)| path.as_path()));
-        paths.extend(file.service.iter().map(|service| service.secret_file.as_path()));
-        paths.extend(file.feeds.values().filter_map(|feed| feed.header_file.as_deref()));
-        paths.extend(file.stripe.iter().map(|stripe| stripe.key_file.as_path()));
-        paths.extend(file.heartbeat_url_file.as_deref());
+        paths.extend(file.credential_files());
         paths.extend(file.webhooks.ca_file.as_deref());
-        paths.extend(
-            file.backup.iter().filter(|backup| !backup.is_directory()).map(|_| Path::new("s3-credentials")),
-        );
     }
 
     let is_ordered =

@@ -2,12 +2,8 @@
 //! here.
 
 use super::{ClusterFile, ConfigError, write::HEADER};
-use crate::{CertificateSource, NodeAddress, TlsService, bounded_read, paths};
-use std::{
-    collections::BTreeSet,
-    fs,
-    path::{Path, PathBuf},
-};
+use crate::{CertificateSource, NodeAddress, TlsService, paths};
+use std::collections::BTreeSet;
 use toml::Value;
 
 const GENERAL: &[&str] = &[
@@ -110,30 +106,13 @@ impl ClusterFile {
         has_proxy_password || !self.feeds.is_empty() || self.service.is_some()
     }
 
-    /// The files beside this one that have a voter's secrets. An edge's part doesn't name them, so these are the usual names.
-    pub fn secret_files_beside(&self) -> Vec<PathBuf> {
-        let mut found = Vec::new();
-        let password = self.resolve(Path::new("mail.password"));
-        if fs::metadata(&password).is_ok_and(|file| file.len() > 0) {
-            found.push(password);
-        }
-
-        // The package creates this file on every machine, with its keys commented out.
-        let credentials = self.resolve(Path::new("s3-credentials"));
-        let is_key = |line: &str| line.trim_start().to_ascii_lowercase().starts_with("aws_secret_access_key");
-        if bounded_read::read_text(&credentials).is_ok_and(|text| text.lines().any(is_key)) {
-            found.push(credentials);
-        }
-        found
-    }
-
     /// Whether this machine has the authority, a voter or a standby. They need the whole file, also beside an edge.
     pub fn is_needed_whole(&self) -> bool {
         let has_keys = self.nodes.iter().any(|(id, node)| node.role.holds_keys() && self.is_in_use(*id));
         has_keys || paths::ca_dir(&self.data_dir()).exists()
     }
 
-    fn edge_part(&self, id: u64) -> Result<ClusterFile, ConfigError> {
+    pub(super) fn edge_part(&self, id: u64) -> Result<ClusterFile, ConfigError> {
         let mut whole = self.clone();
 
         // The edge links to the panel, and checks that its certificate covers neither that nor EPP. These names may

@@ -19,6 +19,7 @@ mod mail_section;
 mod parse;
 mod partitions_file;
 mod public_settings;
+mod secret_files;
 mod service_section;
 mod stripe_section;
 mod validate;
