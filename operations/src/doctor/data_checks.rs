@@ -65,11 +65,12 @@ fn import_problem(number: u64, import: &Import) -> Option<DoctorFinding> {
     let finding = |status, message| Imports.finding(status, &number.to_string(), message);
     let open = finding(FindingStatus::Failure, text!("import-open-nobody-can", number));
     let compare = text!("run-files-options", code = "namingo-admin import compare FILES --reason TEXT");
+    let accept = format!("namingo-admin doctor accept imports:{number} --reason TEXT");
     // An import with skipped data can never pass the comparison.
     let way_out = if import.ended.is_none() {
         format!("namingo-admin import finish {number} --force --reason TEXT")
     } else {
-        format!("namingo-admin doctor accept imports:{number} --reason TEXT")
+        accept.clone()
     };
     let compare = compare.and(text!("if-only-skipped-data-differs", code = way_out));
 
@@ -85,12 +86,8 @@ fn import_problem(number: u64, import: &Import) -> Option<DoctorFinding> {
     } else if import.step(ImportStep::Compare).is_some_and(|record| record.skipped.is_some()) {
         finding(FindingStatus::Warning, text!("import-skipped-comparison-files", number)).with_step(compare)
     } else if import.progress.is_none() {
-        let step = text!(
-            "if-you-compared-then",
-            code = format!("namingo-admin doctor accept imports:{number} --reason TEXT")
-        );
         finding(FindingStatus::Unknown, text!("import-from-version-recorded", number))
-            .with_step(step)
+            .with_step(text!("if-you-compared-then", code = accept))
             .with_form(RemedyForm::Accept)
     } else {
         return None;
