@@ -302,6 +302,9 @@ fn share_location() -> FindingText {
 mod tests {
     use super::*;
     use crate::doctor::NodeObservation;
+    use registry::engine::tables;
+    use std::sync::Arc;
+    use storage::Store;
 
     #[test]
     fn backups_are_unconfigured_only_if_a_voter_says_so() {
@@ -312,5 +315,31 @@ mod tests {
         };
         assert_eq!(findings_of(true), ["No backups are configured."]);
         assert!(findings_of(false).is_empty());
+    }
+
+    #[test]
+    fn level_9_asks_for_no_recovery_key_and_claims_none() {
+        let node = NodeObservation {
+            is_voter: true,
+            backup: Some(Probe::Passed(None)),
+            ..NodeObservation::default()
+        };
+        let seen = Observations { nodes: [(1, node)].into(), ..Observations::default() };
+        let findings_at = |level: u64| {
+            let store = Store::memory(tables::ALL);
+            let mut batch = store.begin();
+            batch.insert(&tables::LEVEL, &0, &level).unwrap();
+            batch.commit(1, Arc::default());
+            let found = recovery_key(&store.view(), &seen).unwrap();
+            Vec::from_iter(found.into_iter().map(|finding| finding.message_text))
+        };
+        assert_eq!(findings_at(10), [text!("registry-no-recovery-key")]);
+
+        // The check passes although a restore needs an export of the keys, so its text must not deny that.
+        assert!(findings_at(9).is_empty());
+        assert_eq!(
+            RecoveryKey.passed().message,
+            "No recovery key needs to be created now, and no node's data directory has one."
+        );
     }
 }
