@@ -15,11 +15,13 @@ use crate::{
     routes::can_open,
 };
 use registry::{
-    DAY_MS,
+    ContactId, DAY_MS,
     audit::daily_usage_counts,
-    tld,
+    contact, tld,
     view::{self, DomainFilter, DomainItem, UNVERIFIED},
 };
+use std::collections::HashMap;
+use storage::View;
 
 /// Up to this many domains, each view shows its count. That reads them all.
 const VIEWS_COUNTED_MAX: usize = 5000;
@@ -33,6 +35,8 @@ const STATUSES: [(&str, &str); 6] = [
     ("inactive", "list-unused"),
 ];
 const STATUS_VIEWS: usize = 4;
+/// How many contact handles an export remembers. They take about 1 MB.
+const KNOWN_HANDLES_MAX: usize = 10_000;
 
 pub async fn list(ctx: RequestContext) -> PageResult {
     let query = matches::query(&ctx);
@@ -177,17 +181,37 @@ fn add_filters(ctx: &RequestContext, list: &mut List) -> Result<(), PageError> {
     Ok(())
 }
 
-/// The registrant, and the other contacts as `admin:ID tech:ID`.
-fn contact_handles(ctx: &RequestContext, item: &DomainItem) -> Result<[String; 2], PageError> {
-    let Some(domain) = registry::domain::by_name(&ctx.view, &item.name)? else {
-        return Ok(Default::default());
-    };
-    let handle = |id| Ok::<_, PageError>(registry::contact::load_linked(&ctx.view, id)?.handle);
-    let mut others = Vec::new();
-    for (role, id) in domain.contacts {
-        others.push(format!("{role}:{}", handle(id)?));
+/// The handles that an export has read lately. A contact often has several roles in a domain, or many domains.
+struct ContactHandles<'v> {
+    view: &'v View,
+    known: HashMap<ContactId, String>,
+}
+
+impl ContactHandles<'_> {
+    fn of_contact(&mut self, id: ContactId) -> Result<String, PageError> {
+        if let Some(handle) = self.known.get(&id) {
+            return Ok(handle.clone());
+        }
+        if self.known.len() >= KNOWN_HANDLES_MAX {
+            self.known.clear();
+        }
+        let handle = contact::linked_handle(self.view, id)?;
+        self.known.insert(id, handle.clone());
+        Ok(handle)
     }
-    Ok([domain.registrant.map(handle).transpose()?.unwrap_or_default(), others.join(" ")])
+
+    /// The registrant, and the other contacts as `admin:ID tech:ID`.
+    fn of_domain(&mut self, item: &DomainItem) -> Result<[String; 2], PageError> {
+        let Some(domain) = registry::domain::by_name(self.view, &item.name)? else {
+            return Ok(Default::default());
+        };
+        let mut others = Vec::new();
+        for (role, id) in domain.contacts {
+            others.push(format!("{role}:{}", self.of_contact(id)?));
+        }
+        let registrant = domain.registrant.map(|id| self.of_contact(id)).transpose()?;
+        Ok([registrant.unwrap_or_default(), others.join(" ")])
+    }
 }
 
 /// Sends the selected domains, or else all that match the filter.
@@ -200,9 +224,10 @@ async fn export(ctx: RequestContext, query: ListQuery) -> PageResult {
     let description = query.describe();
     csv_export::stream(ctx, "domains", &description, header, move |ctx, rows| {
         let mut failure = None;
+        let mut handles = ContactHandles { view: &ctx.view, known: HashMap::new() };
         let mut write = |item: DomainItem| {
-            let [registrant, contacts] = match contact_handles(ctx, &item) {
-                Ok(handles) => handles,
+            let [registrant, contacts] = match handles.of_domain(&item) {
+                Ok(cells) => cells,
                 Err(error) => {
                     failure = Some(error);
                     return false;
