@@ -8,7 +8,7 @@ use net::FairScheduler;
 use registry::{
     Actor, Backend, Command, Freshness, Outcome, RegistrarId, SvTrid, SvTridGenerator, Timestamp,
     Unavailable, WriteClient, auth::RequestCredential, crypto::seal::Keys, engine::unchanged::RepeatCheck,
-    reports::Counter,
+    reports::Counter, view::ViewCache,
 };
 use std::{future::Future, pin::Pin, sync::Arc, thread::available_parallelism};
 use storage::View;
@@ -145,6 +145,8 @@ pub struct Services {
     pub(crate) hasher: PasswordHasher,
     pub(crate) searches: SearchLimiter,
     pub(crate) contact_index: ContactIndex,
+    /// For lists of many pages. A cache for each page would decode all TLDs and registrars again, and is slow to drop.
+    pub(crate) view_cache: ViewCache,
     /// The numbers of the import and of its batch that this node has submitted last, until that is answered.
     pub(crate) submitted_batch: tokio::sync::watch::Sender<Option<(u64, u32)>>,
     pub(crate) used_tokens: parking_lot::Mutex<std::collections::BTreeSet<(RegistrarId, u64)>>,
@@ -175,6 +177,7 @@ impl Services {
             hasher,
             submitted_batch: tokio::sync::watch::Sender::default(),
             contact_index: ContactIndex::default(),
+            view_cache: ViewCache::default(),
             used_tokens: parking_lot::Mutex::default(),
             doctor_run: tokio::sync::Mutex::default(),
             value_check: tokio::sync::Mutex::default(),

@@ -2,7 +2,7 @@
 
 use crate::{ApiError, Context, Query, context::scan, values::DateTime};
 use clap::Args;
-use registry::view::{self, ViewCache};
+use registry::view;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -71,10 +71,11 @@ pub struct ListDomains {
 
 impl Query for ListDomains {
     async fn run(self, context: &Context) -> Result<DomainListPage, ApiError> {
+        let context = context.clone();
         scan(context.view().await?, move |view| {
+            let cache = &context.services().view_cache;
             let max = usize::from(self.most.unwrap_or(PAGE));
-            let page =
-                view::domains(view, &ViewCache::default(), &self.filter.into(), self.from.as_deref(), max)?;
+            let page = view::domains(view, cache, &self.filter.into(), self.from.as_deref(), max)?;
             Ok(DomainListPage {
                 domains: page.domains.into_iter().map(Into::into).collect(),
                 next: page.next,
@@ -125,9 +126,11 @@ pub struct CountDomains {
 
 impl Query for CountDomains {
     async fn run(self, context: &Context) -> Result<DomainsCounted, ApiError> {
+        let context = context.clone();
         scan(context.view().await?, move |view| {
+            let cache = &context.services().view_cache;
             let from = self.from.as_deref();
-            let (count, next) = view::count_domains(view, &ViewCache::default(), &self.filter.into(), from)?;
+            let (count, next) = view::count_domains(view, cache, &self.filter.into(), from)?;
             Ok(DomainsCounted { count, next })
         })
         .await
