@@ -305,8 +305,9 @@ impl<'o> List<'o> {
         self.select_columns()?;
         let mut output = match self.options.format.unwrap_or(ListFormat::Table) {
             ListFormat::Table => CommandOutput::new(reply, self.table())?,
-            ListFormat::Csv => CommandOutput::data(reply, self.csv())?,
-            ListFormat::Jsonl => CommandOutput { text: self.json_lines(), ..CommandOutput::data(reply, "")? },
+            // These two exclude `--json`, so a long reply need not be encoded.
+            ListFormat::Csv => CommandOutput::data(&(), self.csv())?,
+            ListFormat::Jsonl => CommandOutput { text: self.json_lines(), ..CommandOutput::data(&(), "")? },
         };
 
         // Programs read standard output, so the cursor goes to standard error, unless the reply has it.
