@@ -151,7 +151,10 @@ pub async fn request_reset(ctx: RequestContext) -> PageResult {
     ctx.panel.memory.reset_throttle.ensure_admitted(ctx.peer)?;
     let services = ctx.panel.services.clone();
     let name = ResetForm::parse(&ctx)?.name.to_lowercase();
-    if registry::auth::user_by_name(&ctx.view, &name)?.is_some() {
+
+    // The response can't wait for a command that only some names get. This read fails for every name without a leader.
+    let view = services.backend.view(Freshness::Linearizable).await?;
+    if registry::auth::user_by_name(&view, &name)?.is_some() {
         let command = Command::PasswordResetRequest(PasswordResetRequest { name });
         let log = ctx.log.clone();
         tokio::spawn(async move {

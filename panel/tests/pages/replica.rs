@@ -22,6 +22,8 @@ pub struct ReadFaults {
     pub erases_upload: AtomicBool,
     /// Commands are neither executed nor answered.
     pub hangs: AtomicBool,
+    /// Only this node's own state can be read.
+    pub has_no_leader: AtomicBool,
     outage: Mutex<Option<Outage>>,
 }
 
@@ -83,6 +85,9 @@ impl Backend for Replica {
         }
         match (freshness, self.stale.get()) {
             (Freshness::After(_), _) if self.read_faults.fails_after.load(Ordering::Relaxed) => {
+                Err(Unavailable::NoLeader)
+            }
+            (Freshness::Linearizable, _) if self.read_faults.has_no_leader.load(Ordering::Relaxed) => {
                 Err(Unavailable::NoLeader)
             }
             (Freshness::Local, Some(view)) => Ok(view.clone()),

@@ -2,7 +2,7 @@
 
 use crate::harness::{Harness, TestResponse, assert_has, assert_lacks, hidden_field};
 use registry::{Timestamp, auth::TotpSecret};
-use std::time::UNIX_EPOCH;
+use std::{sync::atomic::Ordering, time::UNIX_EPOCH};
 
 const PASSWORD: &str = "a long pass phrase";
 
@@ -141,6 +141,25 @@ async fn a_reset_request_reveals_nothing_and_is_limited() {
         assert_eq!((unknown.status, &unknown.text), (200, &known.text));
     }
     assert_eq!(ask("support").await.status, 429);
+}
+
+#[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
+async fn a_reset_request_without_a_leader_promises_no_link_for_any_name() {
+    let harness = Harness::with_mail_server();
+    let id = hidden_field(&harness.get("", "/login/forgot").await, "once");
+    for name in ["support", "nobody"] {
+        let fields = [("name", name), ("once", id.as_str())];
+        harness.read_faults.has_no_leader.store(true, Ordering::Relaxed);
+        let failed = harness.post("", "/login/forgot", &fields).await;
+        assert_eq!(failed.status, 503, "{name}");
+        assert_has(&failed, &["has no leader", "Send again"]);
+        assert_lacks(&failed, &["on its way"]);
+        assert_eq!(hidden_field(&failed, "name"), name);
+
+        harness.read_faults.has_no_leader.store(false, Ordering::Relaxed);
+        assert_has(&harness.post("", "/login/forgot", &fields).await, &["on its way"]);
+    }
 }
 
 #[tokio::test]
