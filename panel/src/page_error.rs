@@ -2,6 +2,7 @@
 
 use crate::{
     components::{Alert, Button, Page, Severity},
+    forms::repeats,
     refusal_messages,
     request_context::RequestContext,
 };
@@ -208,7 +209,13 @@ impl PageError {
             _ => ctx.t(&format!("{id}-text")),
         };
 
-        let page = Page::new("", ctx.t(id)).block(Alert::new(Severity::Error, text));
+        let is_link = matches!(self, PageError::InvalidLink | PageError::InvalidUserLink);
+        let page = if is_link && repeats::is_stand_in(ctx) {
+            // The user's own form has used the link up. `repeats::notice` adds that it was saved.
+            Page::new("", ctx.t("form-already-sent"))
+        } else {
+            Page::new("", ctx.t(id)).block(Alert::new(Severity::Error, text))
+        };
         if matches!(self, PageError::InvalidUserLink) {
             return page.block(crate::components::Block::Footer(
                 crate::components::Inline::link("/login", ctx.t("accounts-back-to-sign-in")).into(),

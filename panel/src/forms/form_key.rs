@@ -58,6 +58,21 @@ impl FormKey {
     pub fn allows_retry(&self) -> bool {
         self.is_used() || self.has_repeatable_command.load(Ordering::Relaxed)
     }
+
+    /// Whether the form is known to have changed something. It needs no leader, because this node's own state has all that
+    /// the form's handler has read.
+    pub async fn has_taken_effect(&self, ctx: &RequestContext) -> bool {
+        matches!(self.search(ctx, Freshness::Local).await, Err(PageError::AlreadySent))
+    }
+
+    /// The svTRID of the form's next attempt.
+    async fn search(&self, ctx: &RequestContext, freshness: Freshness) -> Result<SvTrid, PageError> {
+        let view = ctx.panel.services.backend.view(freshness).await?;
+        let FormKey { first, shown_index, .. } = *self;
+        let searched_max = ctx.panel.memory.form_search_limit.unwrap_or(SEARCHED_MAX);
+        let search = net::blocking(move || next_attempt(&view, first, shown_index, searched_max));
+        search.await.map_err(PageError::internal)?
+    }
 }
 
 /// Whether a command may run again for the same form. A sign-in uses up its second factor, and each view of personal data
@@ -128,11 +143,7 @@ pub async fn next_svtrid(ctx: &RequestContext) -> Result<SvTrid, PageError> {
         return Ok(services.svtrids.next());
     }
 
-    let view = services.backend.view(Freshness::Linearizable).await?;
-    let FormKey { first, shown_index, .. } = **key;
-    let searched_max = ctx.panel.memory.form_search_limit.unwrap_or(SEARCHED_MAX);
-    let search = net::blocking(move || next_attempt(&view, first, shown_index, searched_max));
-    let svtrid = search.await.map_err(PageError::internal)??;
+    let svtrid = key.search(ctx, Freshness::Linearizable).await?;
     *is_taken = true;
     Ok(svtrid)
 }

@@ -80,6 +80,12 @@ pub fn id_field() -> Field {
     Field::hidden(ID_FIELD, format!("{}.{index}", URL_SAFE_NO_PAD.encode(random::bytes::<16>())))
 }
 
+/// Whether the request opens a page instead of a form's result.
+pub fn is_stand_in(ctx: &RequestContext) -> bool {
+    // A form on such a page can inherit its query.
+    ctx.query.has(ALREADY_SENT) && ctx.form.0.is_empty()
+}
+
 /// Tells the user why they see this page instead of a form's result.
 pub fn notice(ctx: &RequestContext, kind: RequestKind) -> Option<Alert> {
     let is_repeat = kind == RequestKind::Get && ctx.query.has(ALREADY_SENT);
@@ -155,10 +161,25 @@ impl SentForm {
             Err(PageError::Unavailable(Unavailable::Unknown { .. })) if attempt.key.is_used() => {
                 Err(PageError::OutcomeUnknown)
             }
+            // An earlier attempt can make the form invalid, by replacing its password or using up its link.
+            answer if !attempt.key.is_used() && may_be_repeat(ctx, &answer) => {
+                let is_repeat = Box::pin(attempt.key.has_taken_effect(ctx)).await;
+                if is_repeat { Ok(PageResponse::Redirect(to.clone())) } else { answer }
+            }
             answer => answer,
         };
         attempt.finish(&answer, &to);
         answer
+    }
+}
+
+/// Whether a failure is worth a search for an earlier attempt. A search can be long, so a visitor gets one only for an
+/// invalid link, which is throttled.
+fn may_be_repeat(ctx: &RequestContext, answer: &PageResult) -> bool {
+    match answer {
+        Err(PageError::InvalidLink | PageError::InvalidUserLink) => true,
+        Err(_) | Ok(PageResponse::InvalidForm(_)) => ctx.current_user.is_some(),
+        Ok(_) => false,
     }
 }
 

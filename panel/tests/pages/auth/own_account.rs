@@ -16,13 +16,17 @@ fn totp(page: &TestResponse) -> String {
     TotpSecret::parse(code_after(page, "").unwrap()).unwrap().code(now)
 }
 
-/// Alpha's owner invites `nina`, who accepts. Returns her cookie and her first recovery code.
-async fn onboard(harness: &Harness) -> (String, String) {
+/// Alpha's owner invites `nina`. Returns the path of her link.
+async fn invite(harness: &Harness) -> String {
     let review = harness.post("alpha-owner", "/people/new", &[("name", "nina"), ("role", "engineer")]).await;
     harness.post("alpha-owner", "/apply", &[("ticket", &hidden_field(&review, "ticket"))]).await;
-    let link = code_after(&harness.get("alpha-owner", "/people/nina").await, "https://panel.test")
-        .unwrap()
-        .to_owned();
+    let page = harness.get("alpha-owner", "/people/nina").await;
+    code_after(&page, "https://panel.test").unwrap().to_owned()
+}
+
+/// `nina` is invited, and accepts. Returns her cookie and her first recovery code.
+async fn onboard(harness: &Harness) -> (String, String) {
+    let link = invite(harness).await;
     assert!(!harness.get("administrator", "/people/nina").await.text.contains("/user/nina"));
 
     let form = harness.get("", &link).await;
@@ -115,6 +119,59 @@ async fn own_credentials_need_the_password_and_a_recent_second_factor() {
     let fresh = first_recovery_code(&post(&harness, &session, "/me/recovery-codes", "").await);
     assert_eq!(post(&harness, &session, "/prove", &format!("to=/me&recovery={code}")).await.status, 422);
     assert_eq!(post(&harness, &session, "/prove", &format!("to=/me&recovery={fresh}")).await.status, 303);
+}
+
+#[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
+async fn a_new_password_whose_outcome_was_lost_is_called_saved_on_a_retry() {
+    let mut harness = Harness::new();
+    let (session, _) = onboard(&harness).await;
+    let shown_index = harness.index();
+    let change = |id: &str| {
+        let new = "a+newer+pass+phrase";
+        format!("current=a+long+pass+phrase&password={new}&repeat={new}&once={id}.{shown_index}")
+    };
+    harness.lose_responses_after(0);
+    assert_has(&post(&harness, &session, "/me/secrets", &change("first")).await, &["may have been saved"]);
+
+    harness.lose_responses_after(i64::MAX);
+    harness.restart_panel();
+    let retry = post(&harness, &session, "/me/secrets", &change("first")).await;
+    assert_eq!(retry.location, "/me?already-sent=yes", "{}", retry.text);
+
+    // In a new form, the old password is just wrong.
+    harness.restart_panel();
+    assert_eq!(post(&harness, &session, "/me/secrets", &change("second")).await.status, 422);
+}
+
+#[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
+async fn a_link_whose_outcome_was_lost_is_not_called_invalid_on_a_retry() {
+    let harness = Harness::new();
+    let link = invite(&harness).await;
+    let form = harness.get("", &link).await;
+    let secret = hidden_field(&form, "secret");
+    let code = totp(&form);
+    let id = hidden_field(&form, "once");
+    let fields = [
+        ("secret", secret.as_str()),
+        ("code", code.as_str()),
+        ("password", PASSWORD),
+        ("repeat", PASSWORD),
+        ("once", id.as_str()),
+    ];
+    harness.lose_responses_after(0);
+    assert_has(&harness.post("", &link, &fields).await, &["may have been saved"]);
+
+    harness.lose_responses_after(i64::MAX);
+    let retry = harness.post("", &link, &fields).await;
+    assert_eq!(retry.location, format!("{link}?already-sent=yes"), "{}", retry.text);
+    let notice = harness.get("", &retry.location).await;
+    assert_has(&notice, &["already sent this form, and it was saved", "href=\"/login"]);
+    assert_lacks(&notice, &["no longer valid"]);
+
+    // Other input was never saved.
+    assert_has(&harness.post("", &link, &fields[1..]).await, &["no longer valid"]);
 }
 
 #[tokio::test]
