@@ -222,10 +222,10 @@
     });
   }
 
-  // A form is sent once.
+  // A form is sent once. A download is exempt, because no new page follows it.
   document.addEventListener("submit", (event) => {
     const form = event.target;
-    if (form.method !== "post") return;
+    if (form.method !== "post" || form.elements.as?.value === "csv") return;
     if (form.dataset.sent) return event.preventDefault();
     form.dataset.sent = "1";
     if (form.matches(".in")) history.replaceState({ ...history.state, once: form.elements.once.value }, "");

@@ -259,15 +259,16 @@ impl Browser {
         field.send_keys(text).await.expect("a field to write in");
     }
 
-    /// Clicks a link to a file, and returns the file's text.
+    /// Clicks a link or button that leads to a file, and returns the file's text.
     pub async fn download(&self, text: &str, file: &str) -> String {
         self.steps.set(self.steps.get() + 1);
         let folder = tempfile::tempdir().expect("a temporary folder");
         let settings = json!({ "behavior": "allow", "downloadPath": folder.path() });
         self.devtools("Browser.setDownloadBehavior", &settings).await;
-        let link = self.link(text).await;
-        self.reveal(&link).await;
-        link.click().await.expect("something to click on");
+        let path = format!("(//a | //button)[contains(normalize-space(.), '{text}')]");
+        let control = self.find(Locator::XPath(&path)).await;
+        self.reveal(&control).await;
+        control.click().await.expect("something to click on");
         let content = || fs::read_to_string(folder.path().join(file)).unwrap_or_default();
         self.wait_until(file, async || !content().is_empty()).await;
         content()

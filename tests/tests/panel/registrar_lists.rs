@@ -96,6 +96,10 @@ async fn full_size_reads_the_newest_message_and_renews_a_whole_filter_once() {
     browser.wait_until("all renewals", is_complete).await;
     browser.resend().await;
     browser.wait_for_text(&completed).await;
+    // The page stays after a download, so its form must work again.
+    for _ in 0..2 {
+        assert!(browser.download("Export CSV", "names.csv").await.contains(&name(0)));
+    }
     browser.open("/registrars/alpha").await;
     browser.wait_for_text(&euros(6_000_000 - price)).await;
 }
