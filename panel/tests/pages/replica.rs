@@ -24,6 +24,8 @@ pub struct ReadFaults {
     pub hangs: AtomicBool,
     /// Only this node's own state can be read.
     pub has_no_leader: AtomicBool,
+    /// The leader answers the command, and is gone then.
+    pub loses_leader_after: AtomicBool,
     outage: Mutex<Option<Outage>>,
 }
 
@@ -122,6 +124,9 @@ impl Backend for Replica {
             }
             self.read_faults.admit_command()?;
             *self.read_faults.state_before.lock() = None;
+            if self.read_faults.loses_leader_after.swap(false, Ordering::Relaxed) {
+                self.read_faults.has_no_leader.store(true, Ordering::Relaxed);
+            }
         }
 
         let is_lost = !is_background && self.responses_left.fetch_sub(1, Ordering::Relaxed) <= 0;

@@ -2,6 +2,7 @@
 
 use crate::harness::{Harness, add_user, assert_has, assert_lacks, confirm};
 use registry::auth::Role;
+use std::sync::atomic::Ordering;
 
 const REASON: (&str, &str) = ("reason", "case 4711");
 
@@ -68,6 +69,22 @@ async fn a_request_whose_row_is_not_found_is_not_called_saved() {
     let path = confirm(&harness, "administrator", &review).await.location;
     assert!(path.starts_with("/approvals/1?done="), "{path}");
     assert_lacks(&harness.get("administrator", &path).await, &["id=\"done\""]);
+}
+
+#[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
+async fn a_page_with_a_secret_has_a_receipt_only_with_its_row() {
+    let harness = Harness::new();
+    let set_code = async |code: &str| {
+        let review = harness.post("alpha-owner", "/domains/alpha-name.test/code", &[("code", code)]).await;
+        let page = confirm(&harness, "alpha-owner", &review).await;
+        assert_has(&page, &[code, "Copy it now"]);
+        page
+    };
+    assert_has(&set_code("Kq7tR2xW5zD8mBv4nHs9cJe3").await, &["Transaction "]);
+
+    harness.read_faults.loses_leader_after.store(true, Ordering::Relaxed);
+    assert_lacks(&set_code("Zp4wN8cY2hF6rTs3kLd7vGb5").await, &["Transaction "]);
 }
 
 #[tokio::test]
