@@ -64,7 +64,7 @@ impl RequestLog {
         }
     }
 
-    /// Whether the request has begun a command or an action, whatever became of it.
+    /// Whether the request has begun a change or an action, whatever became of it.
     pub fn has_acted(&self) -> bool {
         self.state.lock().has_acted
     }
@@ -82,9 +82,9 @@ impl RequestLog {
 
     /// Begins the line of a command. Call it before the command is submitted.
     pub fn begin_command(&self, command: &Command, svtrid: SvTrid) -> CommandLine<'_> {
-        // A search only helps to fill in a form, which is still unsaved afterwards. A reset is requested only for a user
-        // who exists, and the response must not show that.
-        let is_unnoticed = matches!(command, Command::ContactSearch(_) | Command::PasswordResetRequest(_));
+        // A reset is requested only for a user who exists, and the response must not show that.
+        let is_unnoticed =
+            only_records_a_read(command) || matches!(command, Command::PasswordResetRequest(_));
         self.state.lock().has_acted |= !is_unnoticed;
 
         // Whoever fills in a public form, such as an abuse report, uses no access. Their address stays out of the log.
@@ -160,6 +160,20 @@ impl Drop for CommandLine<'_> {
         state.has_command = true;
         state.has_denied_command |= event.kind == EventKind::PermissionDenied;
     }
+}
+
+/// Whether a command records that someone sees data, with what follows from that. Its form has no input to save, and each
+/// repeat needs its own record.
+pub fn only_records_a_read(command: &Command) -> bool {
+    matches!(
+        command,
+        Command::ContactReveal(_)
+            | Command::ContactSearch(_)
+            | Command::DisclosureReveal(_)
+            | Command::ListExport(_)
+            | Command::RegistrantLookup(_)
+            | Command::SubjectAccess(_)
+    )
 }
 
 /// The kind and the objects of a command's line. `None`: it is part of a sign-in, which has its own.

@@ -4,6 +4,7 @@
 //! and the journal keeps it. The API's idempotency keys can't do this, because only registrars have them.
 
 use crate::{page_error::PageError, request_context::RequestContext};
+use operations::audit::only_records_a_read;
 use registry::{
     Actor, Command, Freshness, Outcome, Reply, SvTrid,
     auth::{
@@ -75,24 +76,22 @@ impl FormKey {
     }
 }
 
-/// Whether a command may run again for the same form. A sign-in uses up its second factor, and each view of personal data
-/// needs its own record. Messages and a registrant's contacts get a command each, so a form that failed halfway must be able
-/// to do the rest. A session can end only once.
+/// Whether a command may run again for the same form. A sign-in uses up its second factor, and each collection of disclosed
+/// data needs its own record. Messages and a registrant's contacts get a command each, so a form that failed halfway must be
+/// able to do the rest. A session can end only once.
 fn is_repeatable(command: &Command) -> bool {
-    matches!(
-        command,
-        Command::SessionBegin(_)
-            | Command::SessionStepUp(_)
-            | Command::SessionAuthenticate(_)
-            | Command::SessionEnd(SessionEnd { token: Some(_), .. })
-            | Command::WrongCodeRecord(_)
-            | Command::ContactReveal(_)
-            | Command::DisclosureReveal(_)
-            | Command::DisclosureCollect(_)
-            | Command::ListExport(_)
-            | Command::PollAck(_)
-            | Command::RegistrantResponse(_)
-    )
+    only_records_a_read(command)
+        || matches!(
+            command,
+            Command::SessionBegin(_)
+                | Command::SessionStepUp(_)
+                | Command::SessionAuthenticate(_)
+                | Command::SessionEnd(SessionEnd { token: Some(_), .. })
+                | Command::WrongCodeRecord(_)
+                | Command::DisclosureCollect(_)
+                | Command::PollAck(_)
+                | Command::RegistrantResponse(_)
+        )
 }
 
 /// A command that the registry has answered.

@@ -5,6 +5,10 @@ use serde::Deserialize;
 use std::{collections::BTreeSet, ops::Range};
 use tests::{admin_cli::admin_json, test_cluster::TestCluster};
 
+/// These change nothing, and the journal records each one.
+const READS: [&str; 5] =
+    ["contact_look", "contact_search", "disclosure_look", "registrant_lookup", "subject_access"];
+
 /// A form that was sent twice, and when. The journal is read only once, because that is slow.
 pub struct Repeat {
     pub url: String,
@@ -45,8 +49,7 @@ fn rows_since(registry: &TestCluster, since: Timestamp) -> Vec<Row> {
 pub fn assert_nothing_happened_twice(registry: &TestCluster, user: &str, repeats: &[Repeat]) {
     let mut rows = rows_since(registry, repeats.first().expect("a form").first.start);
     rows.retain(|row| row.outcome == "done" && row.due.is_none() && !row.verb.ends_with("_touch"));
-    // A search changes nothing, and the journal records each one.
-    rows.retain(|row| row.verb != "contact_search");
+    rows.retain(|row| !READS.contains(&row.verb.as_str()));
 
     let mut changes = 0;
     let mut findings = Vec::new();

@@ -201,6 +201,23 @@ async fn a_search_for_a_registrant_is_no_saved_form() {
     }
 }
 
+#[tokio::test]
+#[ignore = "slow: run with tests/run --all"]
+async fn a_look_at_personal_data_is_no_saved_form_and_is_recorded_each_time() {
+    let harness = Harness::new();
+    let id = new_id(&harness).await;
+    let fields = [("emails", "person@alpha.test"), ("reason", "ticket 5"), ("once", id.as_str())];
+    for path in ["/privacy/request", "/contacts/alpha-owner/look"] {
+        for _ in 0..2 {
+            let before = harness.index();
+            let shown = harness.post("support", path, &fields).await;
+            assert_has(&shown, &["Person of alpha"]);
+            assert_lacks(&shown, &["data-result"]);
+            assert!(harness.index() > before, "{path}");
+        }
+    }
+}
+
 /// Writes more rows than are searched, and lets time pass. The next request reaches another node.
 fn keep_busy(harness: &mut Harness, minutes: i64) {
     for _ in 0..=SEARCH_LIMIT {
