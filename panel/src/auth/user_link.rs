@@ -148,12 +148,15 @@ pub fn forgot_password(ctx: &RequestContext) -> Result<Page, PageError> {
 
 /// Neither the response nor its timing says whether the user exists.
 pub async fn request_reset(ctx: RequestContext) -> PageResult {
-    ctx.panel.memory.reset_throttle.ensure_admitted(ctx.peer)?;
+    let throttle = &ctx.panel.memory.reset_throttle;
+    throttle.ensure_unblocked(ctx.peer)?;
     let services = ctx.panel.services.clone();
     let name = ResetForm::parse(&ctx)?.name.to_lowercase();
 
     // The response can't wait for a command that only some names get. This read fails for every name without a leader.
     let view = services.backend.view(Freshness::Linearizable).await?;
+    // Only now, so that retries during an outage don't use up the limit.
+    throttle.ensure_admitted(ctx.peer)?;
     if registry::auth::user_by_name(&view, &name)?.is_some() {
         let command = Command::PasswordResetRequest(PasswordResetRequest { name });
         let log = ctx.log.clone();

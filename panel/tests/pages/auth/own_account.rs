@@ -208,8 +208,11 @@ async fn a_reset_request_without_a_leader_promises_no_link_for_any_name() {
     for name in ["support", "nobody"] {
         let fields = [("name", name), ("once", id.as_str())];
         harness.read_faults.has_no_leader.store(true, Ordering::Relaxed);
+        // Together, these are more than an address may send in an hour.
+        for _ in 0..6 {
+            assert_eq!(harness.post("", "/login/forgot", &fields).await.status, 503, "{name}");
+        }
         let failed = harness.post("", "/login/forgot", &fields).await;
-        assert_eq!(failed.status, 503, "{name}");
         assert_has(&failed, &["has no leader", "Send again"]);
         assert_lacks(&failed, &["on its way"]);
         assert_eq!(hidden_field(&failed, "name"), name);
