@@ -208,6 +208,11 @@ impl ClusterStatus {
         }
 
         let mut found = report.map(|report| report.problems(member.id)).unwrap_or_default();
+        if self.leader.is_none() {
+            // A node that has lost its majority still reports as a leader.
+            found.retain(|problem| !matches!(problem, NodeProblem::WritesStalled { .. }));
+        }
+
         let quorum = self.quorum();
         let node = member.id;
         let cut_off = self.voters().filter(|other| node < other.id && quorum.is_cut(node, other.id));
@@ -367,6 +372,7 @@ mod tests {
              reach the disks of a majority of the voters"
         );
         assert_eq!(stoppable(&status), [1]);
+        assert!(ClusterStatus { leader: None, ..status }.problems().is_empty());
     }
 
     #[test]
