@@ -222,10 +222,13 @@
     });
   }
 
-  // A form is sent once. A download is exempt, because no new page follows it.
+  // No new page follows a download.
+  const isDownload = (form) => form.elements.as?.value === "csv";
+
+  // A form is sent once.
   document.addEventListener("submit", (event) => {
     const form = event.target;
-    if (form.method !== "post" || form.elements.as?.value === "csv") return;
+    if (form.method !== "post" || isDownload(form)) return;
     if (form.dataset.sent) return event.preventDefault();
     form.dataset.sent = "1";
     if (form.matches(".in")) history.replaceState({ ...history.state, once: form.elements.once.value }, "");
@@ -249,7 +252,7 @@
       url.searchParams.set("already-sent", "yes");
       replace();
     }
-    document.addEventListener("submit", replace, { capture: true });
+    document.addEventListener("submit", (event) => isDownload(event.target) || replace(), { capture: true });
     document.addEventListener("click", (event) => event.target.closest("a[href]") && replace());
   }
 
