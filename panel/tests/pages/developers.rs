@@ -120,7 +120,7 @@ async fn a_user_whose_secret_cant_be_confirmed_is_told_to_create_a_new_one() {
     assert_lacks(&page, &["whsec_", "safe to try again"]);
 
     let repeat = harness.post(OWNER, new, &fields).await;
-    assert_has(&harness.get(OWNER, &repeat.location).await, &["already sent this form", "create a new one"]);
+    assert_has(&harness.get(OWNER, &repeat.location).await, &["already sent this form", "create new ones"]);
     assert_eq!(webhook::all(&harness.view()).unwrap().len(), 1);
 }
 
