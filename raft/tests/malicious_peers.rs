@@ -2,7 +2,11 @@
 //! a leader, crash a node or use up the terms. A single number from a voter must not do so either.
 
 use crate::support::{Harness, forged_message_fixtures};
-use raft::RaftRole::{self, Edge, Standby, Voter};
+use parking_lot::Mutex;
+use raft::{
+    RaftRole::{self, Edge, Standby, Voter},
+    network::PeerService,
+};
 use registry::{Backend, Freshness, Outcome, cluster::node::NodeRole};
 use std::{
     sync::{
@@ -19,6 +23,9 @@ const ELECTIONS: u64 = 2;
 const TERMS: [u64; 4] = [1, 1_000, 1 << 40, u64::MAX - 1];
 /// The leader backs off after a forged response, so more writes would not bring the next one sooner.
 const ROUND_PAUSE: Duration = Duration::from_millis(100);
+
+/// The second byte of the request that ends a transfer.
+const SNAPSHOT_END: u8 = 11;
 
 /// The terms used in lies.
 fn terms(now: u64) -> impl Iterator<Item = u64> {
@@ -50,6 +57,17 @@ impl Scenario {
         harness.seed().await;
         let term = harness.leader().await.status().term;
         Scenario { harness, term }
+    }
+
+    /// Three voters, from which a new node needs a snapshot.
+    async fn with_purged_log() -> Scenario {
+        let stage = Scenario::new(&[Voter, Voter, Voter]).await;
+        for n in 0..by_size(400, 1_200) {
+            let leader = stage.harness.leader().await;
+            assert!(stage.harness.submit(&leader, Harness::reserve(&format!("n{n}"))).await.is_ok());
+        }
+        stage.harness.purge(0).await;
+        stage
     }
 
     /// Checks that every voter accepts a write and a read, and that the term has hardly grown.
@@ -97,12 +115,7 @@ async fn the_answers_of_a_learner_depose_nobody() {
 /// A node that needs purged log gets a snapshot, which has its own kinds of responses.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_answers_of_an_edge_to_a_snapshot_depose_nobody() {
-    let mut stage = Scenario::new(&[Voter, Voter, Voter]).await;
-    for n in 0..by_size(400, 1_200) {
-        let leader = stage.harness.leader().await;
-        assert!(stage.harness.submit(&leader, Harness::reserve(&format!("n{n}"))).await.is_ok());
-    }
-    stage.harness.purge(0).await;
+    let mut stage = Scenario::with_purged_log().await;
     let edge = stage.harness.add(NodeRole::Edge).await;
     let leader = stage.harness.leader().await.id();
     let all: Vec<_> = terms(stage.term)
@@ -124,6 +137,41 @@ async fn the_answers_of_an_edge_to_a_snapshot_depose_nobody() {
             tokio::time::sleep(ROUND_PAUSE).await;
         }
     }
+}
+
+/// Only the last response of a transfer has a vote, so the edge is honest until then.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_higher_vote_at_the_end_of_a_snapshot_deposes_nobody() {
+    let mut stage = Scenario::with_purged_log().await;
+    let edge = stage.harness.add(NodeRole::Edge).await;
+    let lie = forged_message_fixtures::snapshot_response(stage.term + 1_000, edge, true);
+    let lie = Arc::new(Mutex::new(Some(lie)));
+    let unsent = lie.clone();
+    stage.harness.intercept_snapshots(move |from, node, request| {
+        let forged = unsent.lock().take_if(|_| request[1] == SNAPSHOT_END);
+        async move {
+            let response = node.handle(from, request).await;
+            Ok(forged.unwrap_or(response))
+        }
+    });
+    stage.harness.join(edge, Edge).await.unwrap();
+
+    let deadline = Deadline::start();
+    while lie.lock().is_some() {
+        deadline.check("the edge lies");
+        tokio::time::sleep(ROUND_PAUSE).await;
+    }
+
+    // The edge gets a later entry only after the leader has handled the lie.
+    let at_lie = stage.harness.leader().await.store().applied();
+    let mut round = 0;
+    while stage.harness.node(edge).store().applied() <= at_lie {
+        deadline.check("the edge catches up");
+        round += 1;
+        stage.assert_available(&format!("round{round}")).await;
+        tokio::time::sleep(ROUND_PAUSE).await;
+    }
+    stage.assert_available("afterwards").await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

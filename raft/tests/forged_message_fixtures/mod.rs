@@ -72,6 +72,11 @@ fn id(term: u64, node_id: u64, index: u64) -> LogId<Leader> {
     LogId::new(LeaderId { term, node_id }, index)
 }
 
+/// The response to the end of a snapshot, from a peer that follows `node`.
+pub fn snapshot_response(term: u64, node: u64, committed: bool) -> Vec<u8> {
+    codec::encode_record(&Ok::<_, String>(SnapshotResponse::<LiveConfig>::new(vote(term, node, committed))))
+}
+
 /// Everything that `from` could send to `to` to make somebody else lead in `term`.
 pub fn forged_requests(from: u64, to: u64, term: u64) -> Vec<Vec<u8>> {
     let mut all = Vec::new();
@@ -144,7 +149,7 @@ pub fn forged_responses(from: u64, leader: u64, term: u64) -> Vec<Vec<u8>> {
         let last_log_id = Some(id(term, node, u64::MAX));
         all.push(encoded(AppendResponse::HigherVote(vote)));
         all.push(hinted(AppendResponse::HigherVote(vote), None));
-        all.push(codec::encode_record(&Ok::<_, String>(SnapshotResponse::<LiveConfig>::new(vote))));
+        all.push(snapshot_response(term, node, committed));
         for vote_granted in [true, false] {
             let response = VoteResponse::<LiveConfig> { vote, vote_granted, last_log_id };
             all.push(codec::encode_record(&Ok::<_, String>(response)));
