@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
-"""Writes this folder's archives with the programs of 0.9.0, the last release that serves at the levels 1 to 8.
+"""Writes this folder's archives with programs that serve at their level: 0.9.0 for the levels 1 to 8, and from
+level 10 on the level's own release.
 
-Usage: write.py FOLDER-WITH-THE-PROGRAMS [LEVEL...]
+Usage: write.py FOLDER-WITH-THE-PROGRAMS LEVEL...
 
 Each archive continues the kept directory of its level with one voter. It has that voter's files after `kill -9`, its
-backups with the archived log, its keys, and what 0.9.0 makes of all that. The archives are released data: don't write them
-again. This script records what they contain.
+backups with the archived log, its keys, and what those programs make of all that. The archives are released data: don't
+write them again. This script records what they contain.
 """
 
 import json
@@ -37,6 +38,7 @@ COMMANDS = """
     user add user-# --role administrator
     user suspend user-# --reason left
     tld create tld# --minimum-data
+    tld open tld#
     tld reserve tld# nic
     domain create one.tld# --registrar new-# --years 2
     domain create two.tld# --registrar alpha
@@ -184,7 +186,7 @@ def write(level, folder):
     try:
         shrink(registry)
         registry.start(1)
-        registry.admin("keys export exported.keys")
+        registry.admin(f"keys export exported.keys {'--new-recovery-key' if level >= 10 else ''}")
         wait_until(lambda: registry.try_admin("backup verify").returncode == 0)
 
         # The archive gets a write in each second, and then the scheduled tasks of five weeks.
@@ -220,14 +222,14 @@ def write(level, folder):
         copy.stop()
     shutil.rmtree(copy.folder)
     shutil.copytree(folder, copy.folder, ignore=shutil.ignore_patterns("*.sock"))
-    answers["recovery"] = copy.offline("cluster recover --from node-1 --yes")
+    answers["recovery"] = copy.offline(f"cluster recover --from node-1 --yes {'--no-repeat' if level >= 10 else ''}")
 
     (folder / "answers.json").write_text(json.dumps(answers, indent=1))
     subprocess.run(["tar", "czf", HERE / f"level-{level}.tar.gz", "--exclude=*.sock", "-C", folder, "."], check=True)
     print(f"level {level}: {answers['recovery']['index'] - answers['flushed']} entries are only in the log")
 
 
-for argument in sys.argv[2:] or range(1, 9):
+for argument in sys.argv[2:]:
     with tempfile.TemporaryDirectory() as scratch:
         data = Path(scratch, "dev")
         data.mkdir()

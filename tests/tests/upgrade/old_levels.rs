@@ -20,10 +20,10 @@ use tests::{
     write_load::{WriteLoad, verify},
 };
 
-const LEVELS: [u8; 8] = [1, 2, 3, 4, 5, 6, 7, 8];
+const LEVELS: [u8; 9] = [1, 2, 3, 4, 5, 6, 7, 8, 10];
 const DAS_INDEX_ACTIVE: &str = "namingo_job_active{name=\"das-index\"}";
 
-/// Returns what 0.9.0 made of the files.
+/// Returns what the programs that wrote the files made of them.
 fn unpack(level: u8, dir: &Path) -> Value {
     tar(&["xzf"], &tests::package_dir().join(format!("kept/crashes/level-{level}.tar.gz")), dir);
     serde_json::from_slice(&fs::read(dir.join("answers.json")).unwrap()).unwrap()
@@ -74,7 +74,7 @@ fn the_killed_node_of_each_level_starts_whole_and_rises() {
         let registry = TestCluster::start_with_data(1, 0, |dir| answers = unpack(level, dir));
         let tail = answers["recovery"]["index"].as_u64().unwrap() - answers["flushed"].as_u64().unwrap();
         assert!(tail >= 10, "the log has a tail");
-        assert_eq!(admin_json(&registry, "cluster status")["level"], OLDEST_SERVED);
+        assert_eq!(admin_json(&registry, "cluster status")["level"], level.max(OLDEST_SERVED));
 
         assert_has_written(&registry, &answers);
         for (query, answer) in answers["queries"].as_object().unwrap() {
@@ -94,7 +94,7 @@ fn the_killed_node_of_each_level_is_recovered_whole_and_rises() {
         let new = TempDir::new().unwrap();
         let recovered = bootstrap(dir.path(), "cluster recover --from node-1 --no-repeat --yes", new.path());
         assert_contains(&recovered, &answers["recovery"], &format!("level {level}"));
-        assert_eq!(stored_level(new.path(), &recovered), OLDEST_SERVED);
+        assert_eq!(stored_level(new.path(), &recovered), level.max(OLDEST_SERVED));
     }
 }
 
@@ -113,7 +113,7 @@ fn the_archive_of_each_level_is_restored_to_each_second_and_rises() {
             let line = format!("backup restore --from backup --keys exported.keys --at {instant}");
             let restored = bootstrap(dir.path(), &line, new.path());
             assert_contains(&restored, expected, &format!("level {level} at {instant}"));
-            assert_eq!(stored_level(new.path(), &restored), OLDEST_SERVED);
+            assert_eq!(stored_level(new.path(), &restored), level.max(OLDEST_SERVED));
         }
     }
 }

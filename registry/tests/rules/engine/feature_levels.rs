@@ -25,6 +25,13 @@ const RELEASED: &[Released] = &[
     Released { level: 7, commands: 0, last_command: None, features: 13, policy_keys: 1 },
     Released { level: 8, commands: 5, last_command: Some("invoice_correct"), features: 10, policy_keys: 0 },
     Released { level: 9, commands: 3, last_command: Some("account_close"), features: 12, policy_keys: 1 },
+    Released {
+        level: 10,
+        commands: 6,
+        last_command: Some("query_rule_remove"),
+        features: 35,
+        policy_keys: 0,
+    },
 ];
 
 /// The level of each feature. They are private, so this reads their table.
