@@ -116,12 +116,15 @@ fn a_leader_steps_aside_if_no_handover_gets_through() {
 #[test]
 #[ignore = "slow: run with tests/run --all"]
 fn a_candidate_whose_links_never_last_for_an_election_lets_the_others_try() {
-    simulate(6, async |world: &Arc<World>, leader, followers| {
-        let flapping = Flapping { from_ms: 5_000, down_ms: 300, up_ms: 700 };
-        let mut events = flapping.events(leader, Fault::Refused, &both_ways(leader, &followers));
-        events.extend(followers.map(|id| (0, Event::Fault(id, Fault::SlowSyncs { ms: 1_000 }))));
-        play(world, &busy(&followers, 20_000, events)).await;
-    });
+    // One seed in four would pass without the protection.
+    for seed in 1..=3 {
+        simulate(seed, async |world: &Arc<World>, leader, followers| {
+            let flapping = Flapping { from_ms: 5_000, down_ms: 300, up_ms: 700 };
+            let mut events = flapping.events(leader, Fault::Refused, &both_ways(leader, &followers));
+            events.extend(followers.map(|id| (0, Event::Fault(id, Fault::SlowSyncs { ms: 1_000 }))));
+            play(world, &busy(&followers, 20_000, events)).await;
+        });
+    }
 }
 
 /// The successor's own link to the former leader is sound.
