@@ -176,6 +176,21 @@ fn an_edge_lists_what_it_does_not_need_but_not_the_template_of_the_package() {
     assert_eq!(whole.possible_secrets_at_edge(3), [credentials, header, stripe].into());
 }
 
+#[test]
+fn an_edges_own_key_is_not_listed_however_its_path_is_written() {
+    let machine = tempfile::tempdir().unwrap();
+    let own = "label = 'Sydney'\nrdap_https = '127.0.0.1:7144'\nrdap_certificate = 'rdap.crt'\nrdap_key = 'tls/../secret.key'";
+    let part = parse(&WHOLE.replace("label = 'Sydney'", own)).edge_text(2).unwrap();
+    let part = ClusterFile::parse(&machine.path().join("cluster.toml"), &part).unwrap();
+    let copy = machine.path().join("tls/secret.key");
+
+    fs::create_dir(machine.path().join("tls")).unwrap();
+    fs::write(machine.path().join("secret.key"), "for RDAP\n").unwrap();
+    fs::write(&copy, "for the panel\n").unwrap();
+    assert_eq!(part.possible_secrets_at_edge(2), [copy].into());
+    assert!(!part.secret_file_names().contains("secret.key"));
+}
+
 /// Lets a node of the cluster in `authority` join, with its file at `config`.
 fn invite(authority: &Path, node: u64, config: &Path) {
     let free = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();

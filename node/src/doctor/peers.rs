@@ -21,7 +21,7 @@ impl Observer {
         }
 
         // Commands and the next start use what the file has now.
-        let path = std::path::absolute(&self.file.path).unwrap_or_else(|_| self.file.path.clone());
+        let path = self.config_path();
         Some(match ClusterFile::load(&path).map(|file| members.differences(&file)) {
             Ok(found) if found.is_empty() => Probe::Passed(()),
             Ok(found) => Probe::Failed(format!("{} {}", path.display(), found.join(", "))),
@@ -36,7 +36,7 @@ impl Observer {
         }
 
         let id = self.jobs.cluster.id();
-        let current = std::path::absolute(&self.file.path).unwrap_or_else(|_| self.file.path.clone());
+        let current = self.config_path();
         let copies = [current.clone(), paths::previous(&current)].into_iter().filter_map(|path| {
             let file = ClusterFile::load(&path).ok()?;
             let sections = file.surplus_for_edge(id);
@@ -55,8 +55,15 @@ impl Observer {
         if !self.is_machine_of_edge() {
             return Vec::new();
         }
-        let files = self.file.possible_secrets_at_edge(self.jobs.cluster.id());
+
+        // A reload may have given the edge another key.
+        let current = ClusterFile::load(&self.config_path()).ok();
+        let files = current.as_ref().unwrap_or(&self.file).possible_secrets_at_edge(self.jobs.cluster.id());
         files.iter().map(|path| path.display().to_string()).collect()
+    }
+
+    fn config_path(&self) -> PathBuf {
+        std::path::absolute(&self.file.path).unwrap_or_else(|_| self.file.path.clone())
     }
 
     /// Whether this node is an edge, and nothing else on its machine needs a voter's files.

@@ -217,8 +217,7 @@ fn doctor_finds_a_whole_file_at_the_edge(machines: &Machines) {
 
     // Only the voters' files name it now.
     fs::copy(machines.path("tls.key"), machines.path("c/tls.key")).unwrap();
-    machines.wait_until("doctor finds the key", || findings().contains("settings:node-4/edge-secrets"));
-    assert!(findings().contains("tls.key."), "{}", findings());
+    machines.wait_until("doctor finds the key", || findings().contains("/c/tls.key."));
     fs::remove_file(machines.path("c/tls.key")).unwrap();
 }
 

@@ -25,17 +25,13 @@ impl ClusterFile {
         paths
     }
 
-    /// Those, and the private keys of all nodes.
+    /// Those, and the keys with which one could pose as EPP or the panel. An edge may have a key for RDAP.
     fn secret_files(&self) -> BTreeSet<PathBuf> {
         let mut paths = self.credential_files();
         paths.extend(self.acme.iter().flat_map(|acme| &acme.external_account).map(|(_, key)| key.as_path()));
         for node in self.nodes.values() {
             paths.extend(node.epp_key.as_deref());
-            for source in [&node.https.panel, &node.https.rdap] {
-                if let Some(CertificateSource::Files(_, key)) = source {
-                    paths.push(key);
-                }
-            }
+            paths.extend(key_file(node.https.panel.as_ref()));
         }
         paths.into_iter().map(|path| self.resolve(path)).collect()
     }
@@ -49,16 +45,37 @@ impl ClusterFile {
     }
 
     /// The files on this machine that may have secrets which the edge `id` doesn't need. Its part of this file names
-    /// none of a voter's, so all files beside it are listed.
+    /// none of a voter's, so all files beside it and in the folders there, such as `tls/`, are listed.
     pub fn possible_secrets_at_edge(&self, id: u64) -> BTreeSet<PathBuf> {
         let mut files = self.secret_files();
-        let beside = fs::read_dir(self.resolve(Path::new("."))).into_iter().flatten().flatten();
-        files.extend(beside.map(|entry| self.resolve(Path::new(&entry.file_name()))));
+        for path in entries(&self.resolve(Path::new("."))) {
+            files.extend(entries(&path));
+            files.insert(path);
+        }
 
-        let needed = self.edge_part(id).map(|part| part.secret_files()).unwrap_or_default();
-        files.retain(|path| !needed.contains(path) && has_content(path));
+        // Its own keys can have the same names as a voter's.
+        let mut needed = self.edge_part(id).map(|part| part.secret_files()).unwrap_or_default();
+        let rdap = self.nodes.get(&id).and_then(|node| key_file(node.https.rdap.as_ref()));
+        needed.extend(rdap.map(|key| self.resolve(key)));
+        let needed: BTreeSet<PathBuf> = needed.iter().flat_map(fs::canonicalize).collect();
+
+        let is_unneeded = |path: &Path| fs::canonicalize(path).is_ok_and(|real| !needed.contains(&real));
+        files.retain(|path| is_unneeded(path) && has_content(path));
         files
     }
+}
+
+fn key_file(source: Option<&CertificateSource>) -> Option<&Path> {
+    match source? {
+        CertificateSource::Files(_, key) => Some(key),
+        CertificateSource::Acme(_) => None,
+    }
+}
+
+/// Empty if this is no folder.
+fn entries(folder: &Path) -> impl Iterator<Item = PathBuf> {
+    let found = fs::read_dir(folder).into_iter().flatten().flatten();
+    found.map(|entry| entry.path().components().collect())
 }
 
 fn has_content(path: &Path) -> bool {
