@@ -209,7 +209,10 @@ fn one_snapshot_is_enough_for_a_distant_edge_although_the_log_is_purged_at_once(
         // Until a purge has seen that the edge is past its first snapshot, the log is kept for it.
         write_and_purge(2).await;
         world.kill(EDGES[0]);
-        write_and_purge(10).await;
+        let killed_at = leader.store().applied();
+        // A purge waits for a flush, which can take over ten seconds.
+        write_and_purge(20).await;
+        assert!(leader.status().purged > killed_at);
 
         let link = SlowLink { round_trip_ms: 600, ..SlowLink::default() };
         world.lock().network.links.of_node.insert(EDGES[0], link);
