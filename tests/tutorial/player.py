@@ -34,6 +34,9 @@ class Player:
         for number in numbers:
             self.machines[number].create()
         self.world.point_services([1])
+        # While the resolver remembers the lost machines, the ACME server can time out before it tries the new one.
+        for name in ["epp", "panel", "rdap"]:
+            self.world.resolver.wait_for("<192.0.2.1>", f'echo "<$(kdig +cdflag +short {name}.example.net A)>"')
 
     def say(self, text: str) -> None:
         print(f"[{time.monotonic() - self.started:.0f} s] {text}")
